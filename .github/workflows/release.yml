@@ -15,13 +15,13 @@ jobs:
     name: The sdist, the npm packages, the crates and the Lab's site
     runs-on: ubuntu-24.04
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: cargo xtask release --tag "$GITHUB_REF_NAME"
       - run: cargo xtask dist --check
       - uses: actions/upload-artifact@v4
@@ -34,7 +34,7 @@ jobs:
     name: The wheel, the C libraries and the command
     runs-on: ubuntu-24.04
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init
     strategy:
       fail-fast: false
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" --platform ${{ matrix.platform }}
       - uses: actions/upload-artifact@v4
         with:

@@ -10,33 +10,19 @@ permissions:
   contents: read
 
 jobs:
-  quick:
-    name: Quick tests on the oldest supported Rust
-    runs-on: ubuntu-24.04
-    container:
-      image: rust:1.89-bookworm
-      options: --init
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-      - run: cargo xtask test --quick
-
   full:
     name: All tests
     # The live tests expect the servers of Debian 12, which xtask installs.
     runs-on: ubuntu-24.04
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
       - run: cargo xtask test
         env:

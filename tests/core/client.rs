@@ -1,5 +1,7 @@
 //! A client of one server, told what its connections do. What servers answer is in the research on Redis 7.0.15 (`networking.c`, `helloCommand`).
 
+use std::assert_matches;
+
 use quorate::client::{Channels, Client, Config, Error, Output, UrlError};
 use quorate::cluster::{Address, Instead};
 
@@ -80,10 +82,7 @@ const HELLO: &[u8] = b"%1\r\n$5\r\nproto\r\n:3\r\n+OK\r\n+OK\r\n";
 fn greet(client: &mut Client, link: u64, now: u64) {
     client.connected(link, now).expect("it was asked for");
     let said = drained(client);
-    assert!(
-        matches!(&said[..], [Said::Send(to, words)] if *to == link && words.starts_with("HELLO 3")),
-        "{said:?}"
-    );
+    assert_matches!(&said[..], [Said::Send(to, words)] if *to == link && words.starts_with("HELLO 3"));
     client.received(link, HELLO, now).expect("it stands");
 }
 
@@ -343,7 +342,7 @@ fn a_blocking_command_gets_a_dedicated_connection() {
     client
         .received(2, b"*2\r\n$4\r\njobs\r\n$1\r\n7\r\n", 9_000_000)
         .expect("it stands");
-    assert!(matches!(&drained(&mut client)[..], [Said::Done(done, _)] if *done == pop));
+    assert_matches!(&drained(&mut client)[..], [Said::Done(done, _)] if *done == pop);
     // The connection is kept for the next.
     client.submit(&["BLPOP", "jobs", "1"], 0).expect("a command");
     assert_eq!(drained(&mut client), [Said::Send(2, "BLPOP jobs 1".into())]);
@@ -448,8 +447,9 @@ fn a_readonly_error_causes_one_reconnect_and_retry() {
     greet(&mut client, 2, at);
     assert_eq!(drained(&mut client), [Said::Send(2, "INCR a".into())]);
     client.received(2, readonly, at).expect("it stands");
-    assert!(
-        matches!(&drained(&mut client)[..], [Said::Done(done, reply)] if *done == request && reply.contains("READONLY"))
+    assert_matches!(
+        &drained(&mut client)[..],
+        [Said::Done(done, reply)] if *done == request && reply.contains("READONLY")
     );
 }
 
@@ -469,7 +469,7 @@ fn a_pipeline_is_accepted_or_rejected_as_a_whole() {
 
     let commands = [vec!["INCR", "a"], vec!["SELECT", "1"]];
     let refused = client.submit_all(&commands, 0);
-    assert!(matches!(refused, Err(Error::ChangesConnection { .. })));
+    assert_matches!(refused, Err(Error::ChangesConnection { .. }));
     assert_eq!(drained(&mut client), []);
     assert_eq!(client.submit_all::<&str>(&[], 0).expect("nothing").count(), 0);
 }
@@ -513,10 +513,7 @@ fn invalid_resp_fails_the_request_and_closes_the_connection() {
         .received(1, b"HTTP/1.1 400 Bad Request\r\n", 0)
         .expect("it stands");
     let said = drained(&mut client);
-    assert!(
-        matches!(&said[..], [Said::Failed(failed, Error::Protocol { .. }), Said::Close(1)] if *failed == request),
-        "{said:?}"
-    );
+    assert_matches!(&said[..], [Said::Failed(failed, Error::Protocol { .. }), Said::Close(1)] if *failed == request);
 }
 
 #[test]
@@ -572,10 +569,10 @@ fn subscriptions_use_a_dedicated_connection_and_resume_after_a_reconnect() {
         );
         client.received(2, answers.as_bytes(), 0).expect("it stands");
         let said = drained(&mut client);
-        assert!(
-            matches!(&said[..], [Said::Done(a, _), Said::Message(one), Said::Done(b, _), Said::Message(two)]
-            if (*a, *b) == (named, matching) && one == "news a" && two == "news n* a"),
-            "{said:?}"
+        assert_matches!(
+            &said[..],
+            [Said::Done(a, _), Said::Message(one), Said::Done(b, _), Said::Message(two)]
+                if (*a, *b) == (named, matching) && one == "news a" && two == "news n* a"
         );
 
         // Silence may mean that nothing is published, so the server is asked.
@@ -606,16 +603,16 @@ fn a_refused_or_ended_subscription_is_not_resumed() {
     let answers = b"-NOPERM No permissions to access a channel\r\n>3\r\n+subscribe\r\n+news\r\n:1\r\n";
     client.received(2, answers, 0).expect("it stands");
     let said = drained(&mut client);
-    assert!(
-        matches!(&said[..], [Said::Done(a, error), Said::Done(b, _)] if (*a, *b) == (refused, ended) && error.contains("NOPERM")),
-        "{said:?}"
+    assert_matches!(
+        &said[..],
+        [Said::Done(a, error), Said::Done(b, _)] if (*a, *b) == (refused, ended) && error.contains("NOPERM")
     );
     client.unsubscribe(Channels::Named, b"news", 0);
     drained(&mut client);
     client
         .received(2, b">3\r\n+unsubscribe\r\n+news\r\n:0\r\n", 0)
         .expect("it stands");
-    assert!(matches!(&drained(&mut client)[..], [Said::Done(..)]));
+    assert_matches!(&drained(&mut client)[..], [Said::Done(..)]);
     client.closed(2, 0).expect("it stood");
     assert_eq!((drained(&mut client), client.next_tick_ms()), (vec![], None));
 }
@@ -676,10 +673,7 @@ fn new_credentials_apply_to_open_and_future_connections() {
     assert_eq!(drained(&mut client), [Said::Connect(2)]);
     client.connected(2, 2).expect("it was asked for");
     let said = drained(&mut client);
-    assert!(
-        matches!(&said[..], [Said::Send(2, words)] if words.starts_with("HELLO 3 AUTH ada second;")),
-        "{said:?}"
-    );
+    assert_matches!(&said[..], [Said::Send(2, words)] if words.starts_with("HELLO 3 AUTH ada second;"));
 }
 
 /// `MONITOR` answers `+OK`, and then with a line for each command of anybody (`replicationFeedMonitors`).

@@ -1,5 +1,7 @@
 //! URLs, address maps, credential providers, maintenance notices, chosen nodes and scripts, against scripted servers.
 
+use std::assert_matches;
+
 use quorate::client::{Channels, Client, Config, Error, EventKind, Level, Nodes, script_hash};
 
 use crate::client_guarantees::{LOADING, close_all, connected, net, only_error, results, server};
@@ -130,7 +132,7 @@ fn the_limits_in_a_url_apply() {
         ["protocol_error"]
     );
     net.submit(&format!("SET a {}", "x".repeat(1 << 20)));
-    assert!(matches!(net.client.submit(&["PING"], 0), Err(Error::Full(_))));
+    assert_matches!(net.client.submit(&["PING"], 0), Err(Error::Full(_)));
 
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         let mut net = connected(&format!("{url}?backoff_ms=4000&max_backoff_ms=4000"));
@@ -481,11 +483,7 @@ fn smigrated_fetches_the_slot_map() {
     let mut net = connected("redis-cluster://a:1?maintenance_notices=1");
     net.client.received(1, b">3\r\n+SMIGRATED\r\n:1\r\n*0\r\n", 0).unwrap();
     net.wait(1_000, &mut cluster);
-    assert!(
-        matches!(&net.asked[..], [one] if one.ends_with("CLUSTER SLOTS")),
-        "{:?}",
-        net.asked
-    );
+    assert_matches!(&net.asked[..], [one] if one.ends_with("CLUSTER SLOTS"), "{:?}", net.asked);
 }
 
 // ---- chosen nodes
@@ -571,7 +569,7 @@ fn a_script_is_sent_only_to_a_server_that_lacks_it() {
                 let eval = format!("EVAL{suffix}");
                 let request = net.client.submit_script(&[&eval, "source", "1", "bar"], 0).unwrap();
                 let ended = net.settle(&mut server(|_, _| Some(reply.into())));
-                assert!(matches!(&ended[..], [(done, Ok(_))] if *done == request), "{ended:?}");
+                assert_matches!(&ended[..], [(done, Ok(_))] if *done == request);
                 let expected = [
                     format!("a:1: EVALSHA{suffix} {hash} 1 bar"),
                     format!("a:1: {eval} source 1 bar"),

@@ -1,5 +1,6 @@
 //! The guarantees of `docs/reference/client.md`, against scripted servers.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use quorate::client::{Channels, Client, Config, Error, Output};
@@ -75,10 +76,7 @@ fn a_protocol_error_of_a_node_fails_only_the_requests_that_were_sent_there() {
         Some(if address == "b:1" { "?\r\n" } else { OK }.into())
     }));
     ended.sort_by_key(|(request, _)| *request);
-    assert!(
-        matches!(&ended[..], [(one, Err(Error::Protocol { .. })), (two, Ok(_))] if (*one, *two) == (broken, other)),
-        "{ended:?}"
-    );
+    assert_matches!(&ended[..], [(one, Err(Error::Protocol { .. })), (two, Ok(_))] if (*one, *two) == (broken, other));
 }
 
 #[test]
@@ -129,10 +127,7 @@ fn an_invalidation_does_not_answer_a_subscription() {
         "a:1" => Some(format!("{FLUSHED}-MOVED 5061 b:1\r\n")),
         _ => Some(">3\r\n+ssubscribe\r\n+bar\r\n:1\r\n".into()),
     }));
-    assert!(
-        matches!(&ended[..], [(_, Ok(reply))] if reply.contains("bar")),
-        "{ended:?}"
-    );
+    assert_matches!(&ended[..], [(_, Ok(reply))] if reply.contains("bar"));
     assert!(net.asked.contains(&"b:1: SSUBSCRIBE bar".into()), "{:?}", net.asked);
 }
 
@@ -652,7 +647,7 @@ fn a_first_sharded_subscription_tries_every_seed() {
         ("b:1", "SSUBSCRIBE foo") => Some(">3\r\n+ssubscribe\r\n+foo\r\n:1\r\n".into()),
         _ => cluster(address, command),
     });
-    assert!(matches!(&ended[..], [(_, Ok(_))]), "{ended:?}");
+    assert_matches!(&ended[..], [(_, Ok(_))]);
     assert_eq!(net.asked.last().unwrap(), "b:1: SSUBSCRIBE foo");
 }
 
@@ -1000,7 +995,7 @@ fn a_close_during_the_tls_handshake_suggests_a_full_server() {
     for (cause, is_suggested) in [("", true), ("read ECONNRESET", true), ("certificate expired", false)] {
         let mut net = net("rediss://a:1");
         net.submit("GET a");
-        assert!(matches!(net.client.poll(), Some(Output::Connect { link: 1, .. })));
+        assert_matches!(net.client.poll(), Some(Output::Connect { link: 1, .. }));
         net.client.closed_with_cause(1, cause, 0).unwrap();
         let error = only_error(net.settle(&mut cluster)).to_string();
         assert!(
@@ -1394,10 +1389,7 @@ fn the_limit_on_waiting_commands_holds_on_every_path() {
         let mut client = Client::new(config);
         let session = client.session();
         let refused = (0..100).find_map(|count| Some((count, submit(&mut client, session, argv).err()?)));
-        assert!(
-            matches!(refused, Some((10, Error::Full(_)))),
-            "path {index}: {refused:?}"
-        );
+        assert_matches!(refused, Some((10, Error::Full(_))), "path {index}: {refused:?}");
     }
 }
 

@@ -1,5 +1,7 @@
 //! Arguments and replies that stay in the driver's memory.
 
+use std::assert_matches;
+
 use quorate::client::{Error, LARGE_VALUE};
 
 use crate::client_guarantees::{LOADING, net};
@@ -106,7 +108,7 @@ fn a_placeholder_is_not_sent_after_its_request_has_timed_out() {
     net.client.closed(link, 0).unwrap();
     net.submit_by_reference("SET foo value", &[2]).unwrap();
     let ended = net.wait(200, &mut silent);
-    assert!(matches!(ended[..], [(_, Err(_))]), "{ended:?}");
+    assert_matches!(ended[..], [(_, Err(_))]);
 
     let handshake = net.asked.iter().filter(|asked| asked.starts_with("b:1")).count();
     let replies = format!("%0\r\n{}", OK.repeat(handshake - 1));
@@ -127,7 +129,7 @@ fn referenced_bytes_count_as_waiting() {
         let limit = net.client.config().max_waiting;
         let mut submit = || net.client.submit_by_reference(&["SET", "foo", ""], &[(2, limit)], 0);
         let first = submit().unwrap().unwrap();
-        assert!(matches!(submit(), Err(Error::Full(bytes)) if bytes > limit));
+        assert_matches!(submit(), Err(Error::Full(bytes)) if bytes > limit);
         net.client.cancel(first, 0).unwrap();
         assert_eq!(net.client.waiting(), 0);
     }
@@ -181,7 +183,7 @@ fn a_bad_terminator_is_a_protocol_error() {
     assert_eq!(net.client.string_received(link, *b"xx", 0), None);
     net.client.received(link, &[b'x'; LARGE_VALUE + 2], 0).unwrap();
     let ended = net.settle(&mut silent);
-    assert!(matches!(ended[..], [(failed, Err(Error::Protocol { .. }))] if failed == request));
+    assert_matches!(ended[..], [(failed, Err(Error::Protocol { .. }))] if failed == request);
 }
 
 #[test]
@@ -210,10 +212,7 @@ fn an_upload_without_a_deadline_gets_a_second_for_each_128_kib() {
             let mut slow = |address: &str, command: &str| cluster(address, command).filter(|_| address != "b:1");
             assert_eq!(net.wait(31_000, &mut slow), []);
             let ended = net.wait(2_000, &mut slow);
-            assert!(
-                matches!(&ended[..], [(id, Err(error))] if *id == request && error.code() == "unknown_outcome"),
-                "{ended:?}"
-            );
+            assert_matches!(&ended[..], [(id, Err(error))] if *id == request && error.code() == "unknown_outcome");
         }
     }
 }

@@ -1,5 +1,7 @@
 //! The client's events, statistics and explanations of timeouts, against scripted servers.
 
+use std::assert_matches;
+
 use quorate::client::{Channels, Client, Config, EventKind, Level};
 
 use crate::client_guarantees::{LOADING, close_all, connected, only_error, pipeline, results, server};
@@ -355,7 +357,7 @@ fn without_explanations_a_timeout_keeps_its_variant() {
     net.client.set_event_level(Some(Level::Warning));
     net.submit("INCR a");
     let error = only_error(net.wait(100, &mut |_, _| None));
-    assert!(matches!(error, quorate::client::Error::TimedOut { .. }), "{error:?}");
+    assert_matches!(error, quorate::client::Error::TimedOut { .. });
     assert_eq!(log(&mut net), ["warning INCR timed out: a:1 silent for 0.1 s"]);
 }
 

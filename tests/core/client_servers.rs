@@ -1,5 +1,6 @@
 //! A client of sentinels and of a cluster, whose servers are a function from a command to its reply.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::client::{Channels, Client, Config, ConnectOptions, Error, Event, Output};
@@ -354,12 +355,9 @@ fn moved_redirects_a_command_but_ends_a_session() {
     let session = net.client.session();
     let watch = net.client.submit_in(session, &["WATCH", "foo"], 0).expect("a session");
     let ended = net.settle(&mut moved);
-    assert!(
-        matches!(&ended[..], [(request, Err(Error::SessionLost(_)))] if *request == watch),
-        "{ended:?}"
-    );
+    assert_matches!(&ended[..], [(request, Err(Error::SessionLost(_)))] if *request == watch);
     let refused = net.client.submit_in(session, &["GET", "foo"], 0);
-    assert!(matches!(refused, Err(Error::SessionLost(_))));
+    assert_matches!(refused, Err(Error::SessionLost(_)));
 
     // Where nothing moves, it is at the node of its first key.
     let session = net.client.session();
@@ -382,10 +380,7 @@ fn a_cluster_subscription_uses_any_reachable_node() {
         _ => cluster(address, command),
     };
     let ended = net.wait(1_000, &mut without_a);
-    assert!(
-        matches!(&ended[..], [(request, Ok(_))] if *request == begun),
-        "{ended:?}"
-    );
+    assert_matches!(&ended[..], [(request, Ok(_))] if *request == begun);
     assert_eq!(net.asked.last().map(String::as_str), Some("b:1: SUBSCRIBE news"));
 }
 
@@ -405,10 +400,7 @@ fn a_sharded_subscription_follows_its_slot() {
     };
     let begun = net.client.subscribe(Channels::Sharded, b"foo", 0);
     let ended = net.settle(&mut answer("b:1"));
-    assert!(
-        matches!(&ended[..], [(request, Ok(_))] if *request == begun),
-        "{ended:?}"
-    );
+    assert_matches!(&ended[..], [(request, Ok(_))] if *request == begun);
 
     let link_to = |net: &Net, node: &str| {
         let found = net.links.iter().find(|(link, address)| **link > 0 && *address == node);
@@ -445,7 +437,7 @@ fn a_sharded_subscription_follows_its_slot() {
     assert_eq!(listens(&net).as_deref(), Some("b:1: SSUBSCRIBE foo"));
 
     let ended = net.client.unsubscribe(Channels::Sharded, b"foo", net.now);
-    assert!(matches!(&net.settle(&mut without_a)[..], [(request, Ok(_))] if *request == ended));
+    assert_matches!(&net.settle(&mut without_a)[..], [(request, Ok(_))] if *request == ended);
     assert_eq!(net.asked.last().map(String::as_str), Some("b:1: SUNSUBSCRIBE foo"));
 }
 
@@ -454,17 +446,17 @@ fn unreachable_seeds_or_disabled_cluster_support_fail_the_request() {
     let mut net = Net::new("redis-cluster://a:1,b:1");
     let request = net.submit("GET foo");
     let nobody = net.settle(&mut |_, _| None);
-    assert!(
-        matches!(&nobody[..], [(ended, Err(Error::Unreachable(address)))] if *ended == request && address.host == "a"),
-        "{nobody:?}"
+    assert_matches!(
+        &nobody[..],
+        [(ended, Err(Error::Unreachable(address)))] if *ended == request && address.host == "a"
     );
 
     let request = net.submit("GET foo");
     let refused = "-ERR This instance has cluster support disabled\r\n";
     let ended = net.settle(&mut |_, _| Some(refused.into()));
-    assert!(
-        matches!(&ended[..], [(ended, Err(Error::Refused { message, .. }))] if *ended == request && message.contains("disabled")),
-        "{ended:?}"
+    assert_matches!(
+        &ended[..],
+        [(ended, Err(Error::Refused { message, .. }))] if *ended == request && message.contains("disabled")
     );
 }
 

@@ -1,5 +1,7 @@
 //! The messages of the cluster bus: those that real servers sent, byte for byte, and any that can be made.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use quorate::cluster::bus::{
     Body, BusDecoder, BusError, Extension, Gossip, HEADER_LENGTH, Header, IpText, Message, MessageFlags, MessageKind,
@@ -152,8 +154,9 @@ fn a_stream_decodes_the_same_in_any_chunk_size() {
 fn truncated_messages_are_rejected() {
     for (message, bytes) in recorded() {
         for length in [0, 4, 8, 16, HEADER_LENGTH - 1, bytes.len() - 1] {
-            assert!(
-                matches!(Message::decode(&bytes[..length]), Err(BusError::Truncated { .. })),
+            assert_matches!(
+                Message::decode(&bytes[..length]),
+                Err(BusError::Truncated { .. }),
                 "{message:?}"
             );
         }

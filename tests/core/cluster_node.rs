@@ -221,8 +221,8 @@ fn a_replica_takes_its_failed_masters_place() {
     assert!((400..=1_300).contains(&took), "{took}");
     net.run_until(Net::all_ok);
     assert_eq!(net.nodes[3].config_epoch(), epoch + 1);
-    for index in 1..6 {
-        assert_eq!(net.nodes[index].owner(0), Some(id(3)));
+    for node in &net.nodes[1..6] {
+        assert_eq!(node.owner(0), Some(id(3)));
     }
     assert!(
         net.events

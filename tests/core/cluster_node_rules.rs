@@ -1,5 +1,7 @@
 //! The rules of one node, asked with messages made by hand: the vote, the claims, and the answers of `CLUSTER`.
 
+use std::assert_matches;
+
 use crate::cluster_net;
 
 use cluster_net::{Net, config, id};
@@ -373,7 +375,7 @@ fn a_file_that_cannot_be_read_names_its_line() {
     ];
     for text in bad {
         let error = Node::restore(config(0), &text, 1).unwrap_err();
-        assert!(matches!(error, Error::Line { .. }), "{text}: {error}");
+        assert_matches!(error, Error::Line { .. }, "{text}: {error}");
     }
 }
 

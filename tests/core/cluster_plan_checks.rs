@@ -1,5 +1,7 @@
 //! Plans for clusters that are not healthy, and for input that is not tidy.
 
+use std::assert_matches;
+
 use quorate::cluster::planning::{
     Balance, FixOptions, Meeting, NodeSlots, PlanningError, Servers, SlotMove, Step, create, fix, migrate,
     migration_over, move_slot, move_slots, rebalance, reshard, try_fix, with_databases, with_owner_checks,
@@ -437,7 +439,7 @@ fn valkeys_last_slot_moves_alone_and_is_awaited_in_its_map() {
         "a: MIGRATESLOTS SLOTSRANGE 2 2 NODE b",
     );
     assert_eq!(words(&steps)[..5], [first, "wait", last, "wait", "agree 2"]);
-    assert!(matches!(&steps[3], Step::AwaitMigration { argv, .. } if argv[1] == b"NODES"));
+    assert_matches!(&steps[3], Step::AwaitMigration { argv, .. } if argv[1] == b"NODES");
     let over = |line: &str| {
         migration_over(&Value::bulk(format!(
             "{line}\nb b:1@2 master - 0 0 2 connected 3-16383\n"

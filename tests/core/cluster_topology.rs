@@ -82,7 +82,8 @@ fn slots_of_one_shard_in_several_ranges_are_one_shard() {
     assert_eq!(map.shard_for_slot(10).map(|shard| shard.replicas.len()), Some(1));
     assert_eq!(map.ranges().len(), 3);
     let coverage = map.coverage();
-    assert_eq!((coverage.assigned, coverage.missing), (11, vec![11..=16383]));
+    assert_eq!(coverage.assigned, 11);
+    assert_eq!(coverage.missing, std::slice::from_ref(&(11..=16383)));
 }
 
 #[test]

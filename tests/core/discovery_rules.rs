@@ -2,6 +2,8 @@
 //!
 //! "G" is `sentinel-clients.md` of Redis' documentation.
 
+use std::assert_matches;
+
 use crate::discovery_net;
 
 use discovery_net::{Event, Net, at, sentinel};
@@ -247,7 +249,7 @@ fn where_role_is_forbidden_info_is_asked() {
     let mut net = Net::new(|_| {});
     net.nodes.iter_mut().for_each(|node| node.forbids_role = true);
     net.ask(REPLICA);
-    assert!(matches!(net.events.as_slice(), [Event::Resolved(_, NodeRole::Replica)]));
+    assert_matches!(net.events.as_slice(), [Event::Resolved(_, NodeRole::Replica)]);
 }
 
 #[test]
@@ -728,5 +730,5 @@ fn a_deserialized_discovery_completes_its_request() {
     );
     net.discovery = again;
     net.run(1_000);
-    assert!(matches!(net.events.as_slice(), [Event::Resolved(_, NodeRole::Replica)]));
+    assert_matches!(net.events.as_slice(), [Event::Resolved(_, NodeRole::Replica)]);
 }

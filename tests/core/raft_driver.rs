@@ -1,6 +1,7 @@
 //! A node under drivers that delay, lose and forget what `docs/reference/raft.md` allows, or that make an
 //! obvious mistake.
 
+use std::assert_matches;
 use std::collections::VecDeque;
 
 use quorate::raft::{
@@ -123,7 +124,7 @@ impl Group {
             for message in messages.into_iter().filter(|message| !(self.loses)(message)) {
                 if let Some(member) = self.members.get_mut(message.to as usize - 1) {
                     let result = member.node.step(message);
-                    assert!(matches!(result, Ok(()) | Err(Error::UnknownPeer(_))), "{result:?}");
+                    assert_matches!(result, Ok(()) | Err(Error::UnknownPeer(_)));
                 }
             }
         }
@@ -334,16 +335,13 @@ fn a_snapshot_must_be_synced() {
     group.at(3).slow_disk = true;
     group.tick(1, 2);
     let write = group.at(3).writes.pop_front();
-    assert!(
-        matches!(
-            write,
-            Some(Output::Persist {
-                snapshot: Some(_),
-                must_sync: true,
-                ..
-            })
-        ),
-        "{write:?}"
+    assert_matches!(
+        write,
+        Some(Output::Persist {
+            snapshot: Some(_),
+            must_sync: true,
+            ..
+        })
     );
 }
 
@@ -365,10 +363,7 @@ fn a_snapshot_with_the_wrong_term_or_members_is_refused() {
     let mut group = Group::led_by_1();
     for wrong in [snapshot(2, 3, &[1, 2, 3]), snapshot(2, 2, &[1, 2])] {
         let refused = group.node(1).snapshot_taken(wrong);
-        assert!(
-            matches!(refused, Err(Error::InvalidSnapshot { index: 2, .. })),
-            "{refused:?}"
-        );
+        assert_matches!(refused, Err(Error::InvalidSnapshot { index: 2, .. }));
     }
     assert_eq!(group.node(1).snapshot_taken(snapshot(2, 2, &[3, 2, 1])), Ok(()));
 }
@@ -382,8 +377,9 @@ fn every_member_restarts_from_its_persist_outputs() {
     group.node(1).campaign().unwrap();
     group.settle();
     let first = group.at(3).writes.front();
-    assert!(
-        matches!(first, Some(Output::Persist { snapshot: Some(_), hard_state: Some(_), entries, .. }) if entries.is_empty()),
+    assert_matches!(
+        first,
+        Some(Output::Persist { snapshot: Some(_), hard_state: Some(_), entries, .. }) if entries.is_empty(),
         "the hard state goes ahead of the entries: {first:?}"
     );
     group.at(3).slow_disk = false;
@@ -696,7 +692,7 @@ fn a_read_ends_when_the_leader_becomes_the_only_voter() {
     group.loses = |message| message.kind == MessageKind::Heartbeat;
     group.node(1).read_index(*b"r").unwrap();
     group.change(ConfChangeKind::RemoveNode, 2);
-    assert!(matches!(group.at(1).reads[..], [Output::ReadReady { index: 3, .. }]));
+    assert_matches!(group.at(1).reads[..], [Output::ReadReady { index: 3, .. }]);
 }
 
 #[test]

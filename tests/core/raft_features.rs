@@ -1,5 +1,7 @@
 //! Reads, flow control, limits, storage that works on its own, restarts, and what raft-rs has beyond etcd.
 
+use std::assert_matches;
+
 use crate::group as common;
 
 use common::*;
@@ -366,10 +368,7 @@ fn a_proposal_goes_to_the_leader_or_says_why_not() {
     group.campaign(2);
     assert_eq!(group.node(1).propose(&b"x"[..]), Ok(Proposed::Forwarded(2)));
     let at = group.node(2).propose(&b"y"[..]).unwrap();
-    assert!(
-        matches!(at, Proposed::At(place) if (place.term, place.index) == (1, 2)),
-        "{at:?}"
-    );
+    assert_matches!(at, Proposed::At(place) if (place.term, place.index) == (1, 2));
     group.settle();
     assert_eq!(group.commands(3), ["y", "x"]);
     assert_eq!(

@@ -1,5 +1,7 @@
 //! Mistakes of a driver that a node detects, and a disk that hangs.
 
+use std::assert_matches;
+
 use quorate::raft::wire::{Dialect, decode_message, encode_message};
 use quorate::raft::{
     APPLY_THREAD, ConfChangeV2, Config, Error, Message, MessageKind, Node, Output, ReadyNode, Role, Stored, Trace,
@@ -129,7 +131,7 @@ fn the_voter_0_is_named_as_the_reason_for_a_refused_start() {
 #[test]
 fn a_leader_that_requests_a_snapshot_is_not_told_that_there_is_no_leader() {
     let error = leader_of(3, 1).request_snapshot().unwrap_err();
-    assert!(matches!(error, Error::ProposalDropped(_)));
+    assert_matches!(error, Error::ProposalDropped(_));
     assert!(error.to_string().contains("this node is the leader"), "{error}");
     let error = node(3).request_snapshot().unwrap_err();
     assert!(error.to_string().contains("no leader is known"), "{error}");
@@ -322,7 +324,7 @@ impl SlowLeader {
         for message in sent {
             if let Some(node) = running.get_mut(message.to as usize - 1) {
                 let code = node.step(message).err().map(|error| error.code());
-                assert!(matches!(code, None | Some("proposal_dropped")), "{code:?}");
+                assert_matches!(code, None | Some("proposal_dropped"));
             }
         }
         running.iter_mut().for_each(|node| node.tick().unwrap());

@@ -1,5 +1,7 @@
 //! Situations in which a group could stop or waste traffic. `tests/raft-progress` searches for more.
 
+use std::assert_matches;
+
 use quorate::raft::{ConfChangeTransition, ConfChangeV2, Config, Message, MessageKind, Node, Output, Role, Stored};
 
 use crate::group::*;
@@ -26,7 +28,7 @@ fn rule_6_a_node_that_cannot_campaign_answers_earlier_terms_with_its_own() {
     answer(&mut node, message(MessageKind::Vote, 3, 9));
     for kind in [MessageKind::Heartbeat, MessageKind::App, MessageKind::Vote] {
         let sent = answer(&mut node, message(kind, 2, 4)).sent;
-        assert!(matches!(sent[..], [Message { to: 2, term: 9, .. }]), "{kind}: {sent:?}");
+        assert_matches!(sent[..], [Message { to: 2, term: 9, .. }], "{kind}: {sent:?}");
     }
 }
 
@@ -72,7 +74,7 @@ fn rule_27_a_removed_leader_makes_way_for_another() {
     group.campaign(1);
     group.node(1).propose_conf_change(&change(&[(REMOVE, 1)])).unwrap();
     tick_all(&mut group, 10 * ELECTION);
-    assert!(matches!(group.leader(), Some(2 | 3)));
+    assert_matches!(group.leader(), Some(2 | 3));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The rules of replication, each with where it comes from. "S" is a function of `replication.c` of Redis 7.0.15.
 
+use std::assert_matches;
+
 use crate::replication_net;
 
 use proptest::prelude::*;
@@ -162,13 +164,13 @@ fn a_short_backlog_forces_a_full_resync() {
     net.run(2 * SECOND);
     assert_eq!((net.loads(1), net.data(1)), (2, net.data(0)));
     let reason = net.resyncs(0).into_iter().next_back();
-    assert!(matches!(
+    assert_matches!(
         reason,
         Some(Resync::Full {
             reason: FullReason::BeforeBacklog { .. },
             discards: Discarded::Nothing
         })
-    ));
+    );
 }
 
 /// S: replicationUnsetMaster, shiftReplicationId. Siblings at the promoted one's offset or behind go on.
@@ -222,13 +224,10 @@ fn a_demoted_primary_loses_its_writes_after_the_fork() {
     assert_eq!(net.data(0), net.data(1));
     assert!(!net.data(0).contains(&12));
     let resync = net.resyncs(1).into_iter().next_back().expect("it was asked");
-    assert!(
-        matches!(
-            resync,
-            Resync::Full { reason: FullReason::AfterFork { .. }, discards: Discarded::Tail { after, bytes } }
-                if after == fork - 1 && bytes == end - after
-        ),
-        "{resync:?}"
+    assert_matches!(
+        resync,
+        Resync::Full { reason: FullReason::AfterFork { .. }, discards: Discarded::Tail { after, bytes } }
+            if after == fork - 1 && bytes == end - after
     );
 }
 

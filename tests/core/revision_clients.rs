@@ -1,6 +1,8 @@
 //! Locks, elections, sessions, transactions and watches of clients, against a store in place of etcd. The recipes are those of etcd's Go
 //! client (`client/v3/concurrency`); what watches must do is in etcd's documentation (`learning/api_guarantees`).
 
+use std::assert_matches;
+
 use crate::etcd;
 
 use std::collections::BTreeMap;
@@ -166,7 +168,7 @@ fn a_session_ends_before_its_lease_can() {
     let answer = etcd.call(&call);
     // The answer took a second: the lease's time is counted from when it was asked for.
     session.answer(call.id, answer, 1_000);
-    assert!(matches!(session.poll(), Some(Output::Started { lease }) if lease > 0));
+    assert_matches!(session.poll(), Some(Output::Started { lease }) if lease > 0);
     assert_eq!((session.valid_until_ms(), session.next_tick_ms()), (8_000, Some(3_000)));
 
     session.tick(3_000);
@@ -196,7 +198,7 @@ fn a_session_ends_before_its_lease_can() {
     etcd.store.tick(11_999);
     assert_eq!(etcd.store.poll(), None, "the lease still lives");
     etcd.store.tick(12_500);
-    assert!(matches!(etcd.store.poll(), Some(Told::LeaseEnded { .. })));
+    assert_matches!(etcd.store.poll(), Some(Told::LeaseEnded { .. }));
 }
 
 /// The answer to the grant was lost. Since when the lease lives is not known, so that it counts from when it was kept alive.

@@ -5,6 +5,7 @@ mod grpc;
 mod restore;
 mod slow_link;
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::revision::client::{
@@ -506,7 +507,7 @@ fn a_lock_waits_out_an_outage_that_is_longer_than_its_lease() {
     rig.run(60_000);
     rig.react = Box::new(|_| Reaction::Serve);
     rig.run(2_000);
-    assert!(matches!(rig.events(id).unwrap()[..], [Event::Held { .. }]));
+    assert_matches!(rig.events(id).unwrap()[..], [Event::Held { .. }]);
 }
 
 #[test]
@@ -548,14 +549,14 @@ fn a_quiet_watch_stays_open_and_a_half_open_one_is_replaced() {
     rig.store.close_stream(*rig.open.keys().next().unwrap());
     rig.write("k", b"missed");
     rig.run(95_000);
-    assert!(matches!(
+    assert_matches!(
         rig.events(id).unwrap()[..],
         [Event::Changed {
             relisted: false,
             revision: 12,
             ..
         }]
-    ));
+    );
 }
 
 #[test]
@@ -847,8 +848,9 @@ fn a_json_watch_that_a_proxy_holds_back_is_logged() {
     let mut rig = balanced(|it| if it.is_watch { Reaction::Ignore } else { Reaction::Serve });
     rig.start(tracker());
     rig.run(20_000);
-    assert!(
-        matches!(rig.http.client_mut().take_log(), Some(revision::cluster::Log::Warning(line)) if line.contains("buffer"))
+    assert_matches!(
+        rig.http.client_mut().take_log(),
+        Some(revision::cluster::Log::Warning(line)) if line.contains("buffer")
     );
 }
 
@@ -858,7 +860,7 @@ fn a_raw_call_to_a_streaming_path_is_refused() {
     for path in ["/v3/watch", "/v3/election/observe"] {
         let id = rig.http.client_mut().call_raw(path, b"{}".into(), 0);
         rig.settle();
-        assert!(matches!(rig.results.get(&id), Some(Err(Error::InvalidArgument(_)))));
+        assert_matches!(rig.results.get(&id), Some(Err(Error::InvalidArgument(_))));
     }
 }
 

@@ -1,5 +1,6 @@
 //! gRPC calls on a gateway, and the client that makes them. `tests/live/python/test_etcd_grpc.py` compares with etcd.
 
+use std::assert_matches;
 use std::io::Write;
 
 use flate2::{Compression, GzBuilder};
@@ -192,7 +193,7 @@ fn a_stream_that_cannot_pause_ends_with_a_status_that_clients_retry() {
     }));
     let mut frames = FrameDecoder::default();
     frames.feed(&sent[64]);
-    assert!(matches!(frames.poll(), Some(Frame::Status { code: 14, .. })));
+    assert_matches!(frames.poll(), Some(Frame::Status { code: 14, .. }));
     assert_eq!(sent.len(), 65);
 }
 

@@ -2,6 +2,7 @@
 //! when history is forgotten. The guarantees of watches are those of etcd's documentation (`learning/api_guarantees`), as its robustness
 //! tests check them: ordered, unique, atomic, reliable, resumable, bookmarkable.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
@@ -600,7 +601,7 @@ fn assigned_watch_ids_are_not_reused_within_a_stream() {
     assert_eq!(watch(2, 0), 0);
     store.close_stream(1);
     store.watch(1, &WatchCreateRequest::default());
-    assert!(matches!(store.poll(), Some(Output::News { response, .. }) if response.watch_id == 0));
+    assert_matches!(store.poll(), Some(Output::News { response, .. }) if response.watch_id == 0);
 }
 
 /// `progressIfSync` tells the first watch of a stream: one without any hears nothing.

@@ -1,5 +1,7 @@
 //! The watch tracker's handling of empty prefixes, expired tokens, and compactions of a quiet range.
 
+use std::assert_matches;
+
 use quorate::revision::client::{Client, Output, RelistReason, TrackerConfig, WatchTracker};
 use quorate::revision::{CompactionRequest, ResponseHeader, WatchResponse, prefix_end};
 
@@ -41,10 +43,7 @@ fn relists_after_compaction(world: &mut World) -> Vec<RelistReason> {
 #[test]
 fn the_empty_prefix_is_all_keys() {
     let outputs = world(b"").settle();
-    assert!(
-        matches!(&outputs[..], [_, (_, Output::Changed { events, .. })] if events.len() == 1),
-        "{outputs:?}"
-    );
+    assert_matches!(&outputs[..], [_, (_, Output::Changed { events, .. })] if events.len() == 1);
 }
 
 #[test]
@@ -70,10 +69,7 @@ fn a_quiet_watch_resumes_from_its_progress_after_a_compaction() {
     world.run(10_000);
     assert_eq!(relists_after_compaction(&mut world), []);
     world.etcd.put(b"k/b", b"2");
-    assert!(matches!(
-        world.settle()[..],
-        [(_, Output::Changed { relisted: false, .. })]
-    ));
+    assert_matches!(world.settle()[..], [(_, Output::Changed { relisted: false, .. })]);
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Clients of etcd at its worst moments: requests that come late and twice, members without a leader, streams that are dead, programs that slept.
 //! What is right is what etcd's Go client does (`client/v3/concurrency`, `lease.go`), where nothing else is said.
 
+use std::assert_matches;
+
 use crate::etcd;
 
 use etcd::World;
@@ -71,18 +73,16 @@ fn a_mutex_with_its_own_session_manages_its_lease() {
     let mut world = World::new([3, 3].map(|ttl_s| Mutex::with_session(b"l", session(ttl_s)).into()));
     mutex(&mut world, 0).lock();
     mutex(&mut world, 1).lock();
-    assert!(
-        matches!(world.run(10_000)[..], [(0, Output::Held { .. })]),
+    assert_matches!(
+        world.run(10_000)[..],
+        [(0, Output::Held { .. })],
         "for longer than a lease lasts"
     );
 
     // Given back, the lock is the next one's at once, and the lease is gone.
     mutex(&mut world, 0).unlock();
     assert!(!mutex(&mut world, 0).is_held());
-    assert!(matches!(
-        world.settle()[..],
-        [(0, Output::Released), (1, Output::Held { .. })]
-    ));
+    assert_matches!(world.settle()[..], [(0, Output::Released), (1, Output::Held { .. })]);
     let leases = |world: &World| world.etcd.store.lease_leases().leases.len();
     assert_eq!(leases(&world), 4, "three of the world's own, and the holder's");
 
@@ -92,7 +92,7 @@ fn a_mutex_with_its_own_session_manages_its_lease() {
     assert_eq!(world.run(1_500), [(1, expired())]);
     assert!(!mutex(&mut world, 1).is_held());
     mutex(&mut world, 1).lock();
-    assert!(matches!(world.settle()[..], [(1, Output::Held { .. })]));
+    assert_matches!(world.settle()[..], [(1, Output::Held { .. })]);
     mutex(&mut world, 1).unlock();
     world.settle();
     assert_eq!(leases(&world), 3);
@@ -103,9 +103,9 @@ fn an_election_with_its_own_session_renews_its_lease_and_reports_expiry() {
     let mut world = World::new([3, 3].map(|ttl_s| Election::with_session(b"e", session(ttl_s)).into()));
     election(&mut world, 0).campaign(b"a");
     election(&mut world, 1).campaign(b"b");
-    assert!(matches!(world.run(10_000)[..], [(0, Output::Elected { .. })]));
+    assert_matches!(world.run(10_000)[..], [(0, Output::Elected { .. })]);
     election(&mut world, 0).proclaim(b"c");
-    assert!(matches!(world.settle()[..], [(0, Output::Proclaimed { .. })]));
+    assert_matches!(world.settle()[..], [(0, Output::Proclaimed { .. })]);
     // Nothing reaches the leader any more: it stands down before the other is elected.
     let sleeper = world.clients[0].clone();
     world.refuse = |_| Some(Error::NoLeader);
@@ -159,7 +159,7 @@ fn a_session_lasts_as_long_as_its_lease() {
     ] {
         let mut world = World::new([session(30).into()]);
         world.clients[0].session_mut().expect("a session").start(0);
-        assert!(matches!(world.run(9_000)[..], [(0, Output::Started { .. })]));
+        assert_matches!(world.run(9_000)[..], [(0, Output::Started { .. })]);
         world.refuse = match error {
             Error::NotPrimary => |_| Some(Error::NotPrimary),
             Error::NoLeader => |_| Some(Error::NoLeader),
@@ -194,13 +194,13 @@ fn a_session_ends_after_a_long_pause_despite_a_buffered_keep_alive() {
         session.answer(call.id, answer, then);
         let said = session.poll();
         match now {
-            0 => assert!(matches!(said, Some(Output::Started { .. }))),
-            _ => assert!(matches!(
+            0 => assert_matches!(said, Some(Output::Started { .. })),
+            _ => assert_matches!(
                 said,
                 Some(Output::Ended {
                     reason: EndReason::Unsure
                 })
-            )),
+            ),
         }
     }
 }
@@ -304,7 +304,7 @@ fn a_candidate_whose_key_is_deleted_cannot_lead() {
     election(&mut world, 0).resign();
     let said = world.settle();
     assert_eq!(said[..2], [(0, Output::Resigned), (1, expired())]);
-    assert!(matches!(said[2..], [(2, Output::Elected { .. })]), "{said:?}");
+    assert_matches!(said[2..], [(2, Output::Elected { .. })], "{said:?}");
 
     // Its key is deleted by somebody: what it says next tells it.
     world.etcd.revoke(3);
@@ -336,7 +336,7 @@ fn a_delayed_duplicate_proclaim_does_not_restore_an_old_value() {
     world.etcd.call(&call).expect("a transaction");
     let now = world.etcd.now;
     world.clients[0].answer(call.id, Err(CallFailure::Lost), now);
-    assert!(matches!(world.run(1_000)[..], [(0, Output::Proclaimed { .. })]));
+    assert_matches!(world.run(1_000)[..], [(0, Output::Proclaimed { .. })]);
     assert_eq!(world.etcd.get(b"e/1").as_deref(), Some(&b"d"[..]));
 }
 

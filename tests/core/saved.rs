@@ -1,6 +1,7 @@
 //! States that earlier releases stored: `saved/N` has machines in version N of the format. Each opens whole, and goes on.
 #![cfg(feature = "serde")]
 
+use std::assert_matches;
 use std::fs;
 
 use quorate::cluster::node::Node;
@@ -71,7 +72,7 @@ fn saved_etcd_clients_are_restored() {
     let mut tracker = client("tracker");
     tracker.watch_lost(0);
     tracker.tick(10_000);
-    assert!(matches!(tracker.poll(), Some(Output::Watch(watch)) if watch.key == b"a"));
+    assert_matches!(tracker.poll(), Some(Output::Watch(watch)) if watch.key == b"a");
     for name in ["transaction", "cache"] {
         client(name);
     }
@@ -106,7 +107,7 @@ fn a_restored_standalone_store_still_expires_leases() {
 #[test]
 fn a_saved_router_and_subscriptions_are_restored() {
     let mut router: Router = open("router", "router", Router::state_hash);
-    assert!(matches!(router.poll(), Some(RouterOutput::Send { .. })));
+    assert_matches!(router.poll(), Some(RouterOutput::Send { .. }));
     let subscriptions: ShardSubscriptions =
         open("shard_subscriptions", "subscriptions", ShardSubscriptions::state_hash);
     assert_eq!(subscriptions.standing().count(), 0);

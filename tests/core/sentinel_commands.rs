@@ -1,5 +1,7 @@
 //! What clients can ask and set, in the server's own words; scripts, credentials, renamed commands and names of hosts.
 
+use std::assert_matches;
+
 use crate::sentinel_bare::Bare;
 use crate::sentinels as world;
 
@@ -98,19 +100,16 @@ fn flags_are_in_the_same_order_as_in_redis() {
 #[test]
 fn resp3_clients_get_map_replies() {
     let mut bare = Bare::new(seat_config(0, 1));
-    assert!(matches!(bare.ask_as(7, &["HELLO", "3"])[..], [Value::Map(_)]));
-    assert!(matches!(
-        bare.ask_as(7, &["SENTINEL", "MASTER", "mymaster"])[..],
-        [Value::Map(_)]
-    ));
-    assert!(matches!(
+    assert_matches!(bare.ask_as(7, &["HELLO", "3"])[..], [Value::Map(_)]);
+    assert_matches!(bare.ask_as(7, &["SENTINEL", "MASTER", "mymaster"])[..], [Value::Map(_)]);
+    assert_matches!(
         bare.ask_as(7, &["SENTINEL", "GET-MASTER-ADDR-BY-NAME", "x"])[..],
         [Value::Null]
-    ));
-    assert!(matches!(
+    );
+    assert_matches!(
         bare.ask_as(8, &["SENTINEL", "GET-MASTER-ADDR-BY-NAME", "x"])[..],
         [Value::NullArray]
-    ));
+    );
     assert_eq!(
         text(&bare.ask_as(7, &["HELLO", "4"])[0]),
         "-NOPROTO unsupported protocol version"

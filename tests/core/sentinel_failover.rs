@@ -1,6 +1,8 @@
 //! Failover: its states in order, its timeouts and how it is given up, and which replica is promoted.
 //! Event sequences are those of recordings of Redis 7.0.15.
 
+use std::assert_matches;
+
 use crate::sentinels as world;
 
 use quorate::sentinel::{EventKind, FailoverState, MasterConfig, Output, ReplicaRefusal, Trace};
@@ -400,12 +402,9 @@ fn a_replica_whose_master_link_was_down_too_long_is_not_promoted() {
     // More than the time that the master is known to be down, and 10 x down_after: here 30 s.
     let (name, refusals) = chosen(|world| world.redis.get_mut(&6380).unwrap().link_down_seconds = Some(31));
     assert_eq!(name, "127.0.0.1:6381");
-    assert!(
-        matches!(
-            refusals[..],
-            [(_, ReplicaRefusal::LinkDownTooLong { elapsed: 31_000, .. })]
-        ),
-        "{refusals:?}"
+    assert_matches!(
+        refusals[..],
+        [(_, ReplicaRefusal::LinkDownTooLong { elapsed: 31_000, .. })]
     );
     let (name, _) = chosen(|world| world.redis.get_mut(&6380).unwrap().link_down_seconds = Some(30));
     assert_eq!(name, "127.0.0.1:6380");
@@ -429,10 +428,10 @@ fn a_replica_with_stale_info_is_not_promoted() {
     world.run_for(12_000);
     world.kill(MASTER);
     world.until(0, EventKind::AbortNoGoodSlave, 10_000);
-    assert!(matches!(
+    assert_matches!(
         refusals(&world)[..],
         [(_, ReplicaRefusal::InfoTooOld { limit: 5_000, .. })]
-    ));
+    );
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Asking, agreeing, voting and being elected; and that no vote leaves before it is durable.
 
+use std::assert_matches;
+
 use crate::sentinels as world;
 
 use quorate::resp::Value;
@@ -256,13 +258,13 @@ fn a_negative_epoch_is_refused() {
         "SENTINEL is-master-down-by-addr 127.0.0.1 6379 -1 {}",
         candidate(1)
     ));
-    assert!(matches!(
+    assert_matches!(
         &outputs[..],
         [Output::Reply {
             value: Value::SimpleError(_),
             ..
         }]
-    ));
+    );
     assert_eq!(voter.sentinel.current_epoch(), 0);
 }
 
@@ -479,7 +481,7 @@ fn many_masters_that_die_at_once_have_one_leader_each_in_strict() {
         }
     }
     assert_eq!(leaders.len(), usize::from(groups), "{leaders:?}");
-    for seat in 0..3 {
+    for (index, seat) in world.seats[..3].iter().enumerate() {
         for group in 0..groups {
             let name = if group == 0 {
                 "mymaster".to_owned()
@@ -487,9 +489,9 @@ fn many_masters_that_die_at_once_have_one_leader_each_in_strict() {
                 format!("m{group}")
             };
             assert_eq!(
-                world.seats[seat].sentinel.master_address(&name).unwrap().port,
+                seat.sentinel.master_address(&name).unwrap().port,
                 port(group) + 1,
-                "{name} at {seat}"
+                "{name} at {index}"
             );
         }
     }

@@ -1,5 +1,7 @@
 //! The search that a guest's storm makes, and the failover that tests ask for.
 
+use std::assert_matches;
+
 use quorate_simulator::{FaultSearch, SECOND, SearchRun, System, Verdict, World};
 
 fn started(system: System) -> World {
@@ -70,12 +72,10 @@ fn the_first_failure_shrinks_to_the_faults_that_it_needs_however_many_runs_overl
 #[test]
 fn a_failure_that_does_not_recur_or_needs_no_fault_says_so() {
     let (verdict, runs) = perform(FaultSearch::new(probe(), 9, None), 1, |run| run.id == 2);
-    assert!(
-        matches!(&verdict, Verdict::Failed { id: 2, recurred: false, remark } if remark.contains("in 3 more runs"))
-    );
+    assert_matches!(&verdict, Verdict::Failed { id: 2, recurred: false, remark } if remark.contains("in 3 more runs"));
     assert_eq!(runs.len(), 2 + runs[1].faults.len() + 3);
     let (verdict, _) = perform(FaultSearch::new(probe(), 9, None), 1, |_| true);
-    assert!(matches!(&verdict, Verdict::Failed { remark, .. } if remark.contains("without any fault")));
+    assert_matches!(&verdict, Verdict::Failed { remark, .. } if remark.contains("without any fault"));
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn a_storm_passes_only_if_its_program_was_served() {
         10 * runs[0].faults.len()
     );
     let (verdict, _) = perform(FaultSearch::new(started(System::Etcd), 3, None), 4, |_| false);
-    assert!(matches!(verdict, Verdict::NoFaults { .. }));
+    assert_matches!(verdict, Verdict::NoFaults { .. });
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests of the format and of each property, on the shortest traces that show them.
 
+use std::assert_matches;
+
 use quorate_trace::{
     CauseKind, Error, Gap, MAX_EVENTS, MAX_LINE_BYTES, MAX_NODES, Order, Property, Report, Role, Trace,
 };
@@ -483,7 +485,7 @@ fn skewed_clocks_are_not_used() {
 fn a_killed_process_may_leave_half_a_line() {
     let cut = |next: &str| parse(format!("\n{{\"raft\":\"append\",\"node\":1,\"ind{}", lines(next)));
     assert_eq!(cut("1 restart; 1 follower 1").unwrap().check().events, 2);
-    assert!(matches!(cut("1 commit 1"), Err(Error::InvalidLine { line: 2, .. })));
+    assert_matches!(cut("1 commit 1"), Err(Error::InvalidLine { line: 2, .. }));
 }
 
 #[test]

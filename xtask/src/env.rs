@@ -19,7 +19,7 @@ pub(crate) enum Tool {
     Wasm,
     /// Python 3.11 or newer, with `venv`.
     Python,
-    /// Node 20.19 or newer, with npm.
+    /// Node 26 or newer, with npm.
     Node,
     Cc,
     Cxx,
@@ -183,11 +183,10 @@ impl Tool {
 }
 
 /// The Node of Debian 12 and Ubuntu 24.04 is too old.
-const INSTALL_NODE: &str = "for 20.19 or newer, with npm, run: \
-     curl -fsS https://raw.githubusercontent.com/nvm-sh/nvm/v0.40.0/install.sh | NODE_VERSION=22 bash && exec $SHELL";
+const INSTALL_NODE: &str = "for 26 or newer, with npm, run: \
+     curl -fsS https://raw.githubusercontent.com/nvm-sh/nvm/v0.40.0/install.sh | NODE_VERSION=26 bash && exec $SHELL";
 const PYTHON_IS_NEW: &str = "import sys; sys.exit(sys.version_info < (3, 11))";
-const NODE_IS_NEW: &str = "const [major, minor] = process.versions.node.split('.').map(Number); \
-     process.exit(major > 20 || (major === 20 && minor >= 19) ? 0 : 1)";
+const NODE_IS_NEW: &str = "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)";
 
 /// Installs the missing `tools` through `run`, which prints a command and runs it. Returns the tools that are still
 /// missing, each with installation instructions.

@@ -55,7 +55,7 @@ fn list() -> BTreeMap<u32, Process> {
         return listed;
     }
     let output = Command::new("ps").args(["-A", "-o", "pid=,ppid=,comm="]).output();
-    let text = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
+    let text = output.map(|output| String::from_utf8_lossy_owned(output.stdout));
     let from_line = |line: &str| {
         let mut words = line.split_whitespace();
         let (id, parent) = (words.next()?.parse().ok()?, words.next()?.parse().ok()?);

@@ -7,6 +7,7 @@
 
 mod without_sockets;
 
+use std::assert_matches;
 use std::collections::HashMap;
 use std::hint::black_box;
 
@@ -121,7 +122,7 @@ impl Bench {
         command.arg(&self.cluster.keys);
         let theirs = || {
             let reply: redis::Value = black_box(&command).query(&mut connection).expect("a reply");
-            assert!(matches!(&reply, redis::Value::Array(values) if values.len() == keys));
+            assert_matches!(&reply, redis::Value::Array(values) if values.len() == keys);
         };
         let peer = "redis 1.8 ClusterConnection: all but the sockets";
         line("cluster", "MGET 10,000", "key", peer, &compare(keys, ours, theirs));

@@ -562,8 +562,8 @@ fn dict(items: &[Object], last_value_wins: bool) -> Result<Option<Object>, Raise
     // SAFETY: the items are alive, and `dict` is owned until it is returned or released.
     unsafe {
         let dict = owned(ffi::PyDict_New())?;
-        for pair in items.chunks_exact(2) {
-            if ffi::PyDict_SetItem(dict.as_ptr(), pair[0].as_ptr(), pair[1].as_ptr()) != 0 {
+        for [key, value] in items.as_chunks().0 {
+            if ffi::PyDict_SetItem(dict.as_ptr(), key.as_ptr(), value.as_ptr()) != 0 {
                 ffi::Py_DECREF(dict.as_ptr());
                 return unhashable().map(|()| None);
             }
@@ -582,8 +582,8 @@ fn pairs(items: &[Object]) -> Result<Object, Raised> {
     // SAFETY: the list has a slot for each tuple, and steals it. `list` is owned until it is returned or released.
     unsafe {
         let list = owned(ffi::PyList_New((items.len() / 2) as ffi::Py_ssize_t))?;
-        for (index, pair) in items.chunks_exact(2).enumerate() {
-            let tuple = ffi::PyTuple_Pack(2, pair[0].as_ptr(), pair[1].as_ptr());
+        for (index, [key, value]) in items.as_chunks().0.iter().enumerate() {
+            let tuple = ffi::PyTuple_Pack(2, key.as_ptr(), value.as_ptr());
             if tuple.is_null() {
                 ffi::Py_DECREF(list.as_ptr());
                 return Err(Raised);

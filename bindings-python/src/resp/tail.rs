@@ -106,7 +106,7 @@ struct Uses(AtomicIsize);
 impl Uses {
     fn open(&self) -> bool {
         self.0
-            .fetch_update(Ordering::AcqRel, Ordering::Acquire, |uses| {
+            .try_update(Ordering::AcqRel, Ordering::Acquire, |uses| {
                 (uses >= 0).then_some(uses + 1)
             })
             .is_ok()
@@ -118,7 +118,7 @@ impl Uses {
 
     fn close(&self) -> bool {
         self.0
-            .fetch_update(Ordering::AcqRel, Ordering::Acquire, |uses| (uses <= 0).then_some(-1))
+            .try_update(Ordering::AcqRel, Ordering::Acquire, |uses| (uses <= 0).then_some(-1))
             .is_ok()
     }
 }

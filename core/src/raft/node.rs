@@ -926,6 +926,8 @@ impl Status {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
 
     #[test]
@@ -933,6 +935,6 @@ mod tests {
         let mut node = Node::without_group_id(Config::new(1, 1), Stored::group(&[1])).unwrap();
         assert!(Node::from_state(&node.state()).is_ok());
         node.outputs.push_back(Output::Apply(Vec::new()));
-        assert!(matches!(Node::from_state(&node.state()), Err(Error::State { .. })));
+        assert_matches!(Node::from_state(&node.state()), Err(Error::State { .. }));
     }
 }

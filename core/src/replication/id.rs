@@ -25,8 +25,8 @@ impl ReplicationId {
             return None;
         }
         let mut bytes = [0; DIGITS / 2];
-        for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
-            *byte = (digit(pair[0])? << 4) | digit(pair[1])?;
+        for (byte, &[high, low]) in bytes.iter_mut().zip(digits.as_chunks().0) {
+            *byte = (digit(high)? << 4) | digit(low)?;
         }
         Some(Self(bytes))
     }

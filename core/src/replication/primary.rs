@@ -315,8 +315,7 @@ impl Server {
         if !options.len().is_multiple_of(2) {
             return Some(b"-ERR syntax error\r\n".to_vec());
         }
-        for pair in options.chunks_exact(2) {
-            let (option, value) = (pair[0], pair[1]);
+        for &[option, value] in options.as_chunks().0 {
             let is = |name: &[u8]| option.eq_ignore_ascii_case(name);
             let replica = &mut self.replicas.list[index];
             if is(b"listening-port") {

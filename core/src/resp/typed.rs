@@ -202,14 +202,15 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
         let Value::Array(items) = value else {
             return self.deserialize_any(visitor);
         };
-        let pairs = items.chunks_exact(2);
-        if !pairs.remainder().is_empty() {
+        let (pairs, []) = items.as_chunks() else {
             return Err(TypeError(format!(
                 "expected keys and values, found {} elements",
                 items.len()
             )));
-        }
-        let pairs = pairs.filter_map(|pair| Some((Reply(pair.first()?, depth), Reply(pair.get(1)?, depth))));
+        };
+        let pairs = pairs
+            .iter()
+            .map(|[key, value]| (Reply(key, depth), Reply(value, depth)));
         visitor.visit_map(MapDeserializer::new(pairs))
     }
 

@@ -237,17 +237,17 @@ impl ClusterConfig {
     /// [`Error::UnknownRule`] if there is no such rule; [`Error::BrokenRulesAbsent`] without the feature
     /// `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
-        #[cfg(feature = "broken-rules")]
-        {
-            let rule = BrokenCluster::ALL.iter().find(|(known, _)| *known == name);
-            let (_, rule) = rule.ok_or_else(|| Error::UnknownRule(name.to_string()))?;
-            if !self.broken.contains(rule) {
-                self.broken.push(*rule);
+        cfg_select! {
+            feature = "broken-rules" => {
+                let rule = BrokenCluster::ALL.iter().find(|(known, _)| *known == name);
+                let (_, rule) = rule.ok_or_else(|| Error::UnknownRule(name.to_string()))?;
+                if !self.broken.contains(rule) {
+                    self.broken.push(*rule);
+                }
+                Ok(())
             }
-            Ok(())
+            _ => Err(Error::BrokenRulesAbsent(name.to_string())),
         }
-        #[cfg(not(feature = "broken-rules"))]
-        Err(Error::BrokenRulesAbsent(name.to_string()))
     }
 
     #[cfg(feature = "broken-rules")]
@@ -256,13 +256,13 @@ impl ClusterConfig {
     }
 
     pub(crate) fn broken_rules(&self) -> Vec<&'static str> {
-        #[cfg(feature = "broken-rules")]
-        {
-            let broken = BrokenCluster::ALL.iter().filter(|(_, rule)| self.broken.contains(rule));
-            broken.map(|(name, _)| *name).collect()
+        cfg_select! {
+            feature = "broken-rules" => {
+                let broken = BrokenCluster::ALL.iter().filter(|(_, rule)| self.broken.contains(rule));
+                broken.map(|(name, _)| *name).collect()
+            }
+            _ => Vec::new(),
         }
-        #[cfg(not(feature = "broken-rules"))]
-        Vec::new()
     }
 }
 

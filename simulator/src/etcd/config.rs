@@ -192,10 +192,10 @@ impl RevisionConfig {
 
     /// Returns whether all clients share one lease.
     pub(super) fn shares_lease(&self) -> bool {
-        #[cfg(feature = "broken-rules")]
-        return self.broken.contains(&BrokenRevision::ShareLease);
-        #[cfg(not(feature = "broken-rules"))]
-        false
+        cfg_select! {
+            feature = "broken-rules" => self.broken.contains(&BrokenRevision::ShareLease),
+            _ => false,
+        }
     }
 
     /// Breaks the etcd or Raft rule with the given name, such as `end-alone`.

@@ -154,27 +154,27 @@ impl RaftConfig {
     /// # Errors
     /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] without the feature `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
-        #[cfg(feature = "broken-rules")]
-        {
-            let rule = Broken::named().find(|(known, _)| *known == name);
-            let (_, rule) = rule.ok_or_else(|| Error::UnknownRule(name.to_string()))?;
-            if !self.broken.contains(&rule) {
-                self.broken.push(rule);
+        cfg_select! {
+            feature = "broken-rules" => {
+                let rule = Broken::named().find(|(known, _)| *known == name);
+                let (_, rule) = rule.ok_or_else(|| Error::UnknownRule(name.to_string()))?;
+                if !self.broken.contains(&rule) {
+                    self.broken.push(rule);
+                }
+                Ok(())
             }
-            Ok(())
+            _ => Err(Error::BrokenRulesAbsent(name.to_string())),
         }
-        #[cfg(not(feature = "broken-rules"))]
-        Err(Error::BrokenRulesAbsent(name.to_string()))
     }
 
     pub(crate) fn broken_rules(&self) -> Vec<&'static str> {
-        #[cfg(feature = "broken-rules")]
-        {
-            let broken = Broken::named().filter(|(_, rule)| self.broken.contains(rule));
-            broken.map(|(name, _)| name).collect()
+        cfg_select! {
+            feature = "broken-rules" => {
+                let broken = Broken::named().filter(|(_, rule)| self.broken.contains(rule));
+                broken.map(|(name, _)| name).collect()
+            }
+            _ => Vec::new(),
         }
-        #[cfg(not(feature = "broken-rules"))]
-        Vec::new()
     }
 }
 

@@ -170,8 +170,8 @@ impl Row {
         };
         let (start, end) = (column(one), column(two));
         let (low, high) = (start.min(end) + 1, start.max(end));
-        for cell in low..high {
-            self.cells[cell] = '-';
+        for cell in self.cells.iter_mut().take(high).skip(low) {
+            *cell = '-';
         }
         let head_at = if start < end { high - 1 } else { low };
         self.cells[head_at] = match head {

@@ -333,10 +333,7 @@ impl Net {
             Output::LoadSnapshot => {
                 self.ledger.gone(index as u64, now_ms);
                 let machine = &mut self.machines[index];
-                let values = machine
-                    .coming
-                    .chunks_exact(8)
-                    .map(|value| value.try_into().expect("8 bytes"));
+                let values = machine.coming.as_chunks().0.iter().copied();
                 machine.data = values.map(u64::from_le_bytes).collect();
                 machine.coming.clear();
                 machine.loads += 1;

@@ -1,5 +1,6 @@
 //! The choice of the protocol, and the streams that watches and keep-alives share.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use quorate::revision::client::{Output as Event, Session, SessionConfig, TrackerConfig, WatchTracker};
@@ -784,7 +785,7 @@ fn a_raw_call_takes_the_gateway_only_for_a_path_without_a_method() {
     }
     assert!(rig.opened.iter().all(|request| request.is_grpc) && rig.calls.is_empty());
     rig.http.client_mut().call_raw("/v3/new", b"{}".into(), 0);
-    assert!(matches!(rig.http.poll(), Some(Output::Send(request)) if !request.is_grpc));
+    assert_matches!(rig.http.poll(), Some(Output::Send(request)) if !request.is_grpc);
 }
 
 #[test]

@@ -20,7 +20,7 @@ const {
   MeterProvider,
   PeriodicExportingMetricReader,
 } = require("@opentelemetry/sdk-metrics");
-const { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-base");
+const { TracerProvider, InMemorySpanExporter, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace");
 const names = require("@opentelemetry/semantic-conventions");
 
 context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
@@ -28,7 +28,7 @@ context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
 /** Returns a tracer and a meter, and functions that read what they have exported. */
 function startSdk(t) {
   const [spans, metrics] = [new InMemorySpanExporter(), new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE)];
-  const tracers = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] });
+  const tracers = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: spans })] });
   const meters = new MeterProvider({
     readers: [new PeriodicExportingMetricReader({ exporter: metrics, exportIntervalMillis: 3_600_000 })],
   });
@@ -195,7 +195,7 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
   test("TypeScript accepts the API's own tracer and meter", () => {
     const file = join(servers.folder, "consumer.mts");
     const [api, quorate] = [
-      "../../../bindings-js/node_modules/@opentelemetry/api/build/src/index.js",
+      "../../../bindings-js/node_modules/@opentelemetry/api/dist/index.mjs",
       "../../node_modules/quorate/dist/node.js",
     ].map(pathOf);
     const source = `import { metrics, trace } from ${JSON.stringify(api)}; import { connect } from ${JSON.stringify(quorate)};`;

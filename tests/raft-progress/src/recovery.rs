@@ -218,7 +218,7 @@ impl Recovery {
             if matches!(message.kind, MessageKind::App | MessageKind::Snap) && self.group.is_up(message.to) {
                 // A leader from the storm may have lost acknowledgements, and then cannot know what a member has.
                 let recipient =
-                    Some(&self.group.members[message.to as usize - 1]).filter(|_| message.term > self.storm_term);
+                    (message.term > self.storm_term).then_some(&self.group.members[message.to as usize - 1]);
                 self.traffic
                     .entry((message.term, message.to))
                     .or_default()

@@ -104,7 +104,7 @@ impl Checker {
 }
 
 fn check_append(step: &Step<'_>, index: i64, term: i64) -> Option<Suspect> {
-    let log = Some(&step.before.log).filter(|_| step.before.elected.is_none())?;
+    let log = step.before.elected.is_none().then_some(&step.before.log)?;
     if log.contains(index, term) == Some(true) && log.reaches(index + 1) {
         return Some((CauseKind::Truncation, vec![log.get(index + 1)?.event, step.event]));
     }

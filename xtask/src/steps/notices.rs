@@ -80,5 +80,5 @@ fn output_of(line: &str) -> Result<String, String> {
     if !output.status.success() {
         return Err(format!("{line} failed:\n{}", String::from_utf8_lossy(&output.stderr)));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(output.stdout))
 }

@@ -214,6 +214,8 @@ impl Outbox {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
 
     #[test]
@@ -225,7 +227,7 @@ mod tests {
         (0..5).for_each(|now| outbox.record_dropped(1, now));
         outbox.record_dropped(0, outbox.next_tick_ms().expect("a timer"));
         for count in [1, 4] {
-            assert!(matches!(outbox.pop(), Some(Queued::Event(event)) if event.count == Some(count)));
+            assert_matches!(outbox.pop(), Some(Queued::Event(event)) if event.count == Some(count));
         }
         assert!(outbox.is_empty() && outbox.next_tick_ms().is_none());
     }

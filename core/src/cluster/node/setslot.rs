@@ -27,8 +27,8 @@ impl Node {
     /// Executes `ADDSLOTSRANGE` or `DELSLOTSRANGE`, for all of the slots or none.
     pub(super) fn ranges_command(&mut self, words: &[&[u8]], delete: bool) -> Value {
         let mut chosen = SlotSet::new();
-        for pair in words.chunks_exact(2) {
-            let (first, last) = match (read_slot(pair[0]), read_slot(pair[1])) {
+        for [first, last] in words.as_chunks().0 {
+            let (first, last) = match (read_slot(first), read_slot(last)) {
                 (Ok(first), Ok(last)) => (first, last),
                 (Err(refusal), _) | (_, Err(refusal)) => return refusal,
             };

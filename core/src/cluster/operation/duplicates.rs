@@ -80,7 +80,12 @@ impl Reader {
             // Versions print the same score with different digits.
             None if self.name == "ZRANGE" => {
                 let score = |item: &Value| text(item).parse::<f64>().ok();
-                let mut pairs = one.items().chunks_exact(2).zip(other.items().chunks_exact(2));
+                let mut pairs = one
+                    .items()
+                    .as_chunks::<2>()
+                    .0
+                    .iter()
+                    .zip(other.items().as_chunks::<2>().0);
                 one.items().len() == other.items().len()
                     && pairs.all(|(one, other)| one[0] == other[0] && score(&one[1]) == score(&other[1]))
             }

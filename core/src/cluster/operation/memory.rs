@@ -157,8 +157,8 @@ impl Planner {
     }
 
     pub(super) fn encodings_read(&mut self, peer: &Peer, step: Encodings, replies: &[Value]) -> Vec<Task> {
-        let pairs = replies.iter().flat_map(|reply| reply.items().chunks_exact(2));
-        let limits = Vec::from_iter(pairs.filter_map(|pair| Some((text(&pair[0]), text(&pair[1]).parse().ok()?))));
+        let pairs = replies.iter().flat_map(|reply| reply.items().as_chunks().0);
+        let limits = Vec::from_iter(pairs.filter_map(|[name, limit]| Some((text(name), text(limit).parse().ok()?))));
         match step {
             Encodings::OfSource { receiver } => Vec::from([Encodings::OfReceiver { source: limits }.query(&receiver)]),
             Encodings::OfReceiver { source } => {

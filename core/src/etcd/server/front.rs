@@ -221,11 +221,10 @@ impl Front {
 
     /// Returns whether the connection carries a gRPC call.
     pub fn is_grpc(&self) -> bool {
-        #[cfg(feature = "grpc")]
-        if self.grpc.is_some() {
-            return true;
+        cfg_select! {
+            feature = "grpc" => self.grpc.is_some(),
+            _ => false,
         }
-        false
     }
 
     /// Returns whether the connection is closed and no more outputs will follow.

@@ -54,10 +54,8 @@ pub(super) fn instances(reply: &Value) -> Option<Vec<Instance>> {
 fn instance(entry: &Value) -> Option<Instance> {
     let field = |name: &str| match entry {
         Value::Array(flat) => {
-            let mut pairs = flat.chunks_exact(2);
-            pairs
-                .find(|pair| text(&pair[0]) == Some(name))
-                .and_then(|pair| text(&pair[1]))
+            let pair = flat.as_chunks().0.iter().find(|[key, _]| text(key) == Some(name));
+            pair.and_then(|[_, value]| text(value))
         }
         Value::Map(pairs) => {
             let pair = pairs.iter().find(|(key, _)| text(key) == Some(name));

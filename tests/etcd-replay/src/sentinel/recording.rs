@@ -107,8 +107,10 @@ impl Recording {
                         .filter_map(Json::as_str)
                         .collect();
                     let fields = words
-                        .chunks_exact(2)
-                        .map(|pair| (pair[0].to_owned(), pair[1].to_owned()));
+                        .as_chunks()
+                        .0
+                        .iter()
+                        .map(|&[name, value]| (name.to_owned(), value.to_owned()));
                     // Who was down then said nothing.
                     if !words.is_empty() {
                         self.settings

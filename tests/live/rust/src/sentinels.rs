@@ -310,8 +310,10 @@ pub fn text(value: &Value) -> String {
 pub fn fields(value: &Value) -> BTreeMap<String, String> {
     match value {
         Value::Array(items) => items
-            .chunks_exact(2)
-            .map(|pair| (text(&pair[0]), text(&pair[1])))
+            .as_chunks()
+            .0
+            .iter()
+            .map(|[name, value]| (text(name), text(value)))
             .collect(),
         other => {
             let info = text(other);

@@ -1,5 +1,6 @@
 //! `quorate-tokio` with real servers: tasks that share a client, what they wait for, and servers and nodes that go away.
 
+use std::assert_matches;
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
@@ -71,10 +72,7 @@ fn tasks_share_a_client() {
             (&Value::Integer(1), true, &Value::Integer(2))
         );
         let refused = redis.call(&commands[1]).await;
-        assert!(
-            matches!(&refused, Err(Error::Reply(text)) if text.starts_with("WRONGTYPE")),
-            "{refused:?}"
-        );
+        assert_matches!(&refused, Err(Error::Reply(text)) if text.starts_with("WRONGTYPE"));
 
         // Who gives up takes nothing from a list.
         let popped = tokio::time::timeout(
@@ -151,10 +149,7 @@ fn a_cluster_client_survives_a_killed_primary() {
             assert!(count(&redis, key, 10).await? <= 1);
         }
         let refused = redis.call(&["SINTER", &keys[0], &keys[1]]).await;
-        assert!(
-            matches!(refused, Err(Error::Client(ClientError::Cluster(_)))),
-            "{refused:?}"
-        );
+        assert_matches!(refused, Err(Error::Client(ClientError::Cluster(_))));
         Ok(())
     });
 }
@@ -219,10 +214,7 @@ fn tls_connects_only_to_a_server_with_a_trusted_certificate() {
     run(async {
         let url = format!("rediss://localhost:{port}");
         let refused = connect(&url)?.call(&["PING"]).await;
-        assert!(
-            matches!(&refused, Err(Error::Unreachable { cause, .. }) if cause.contains("certificate")),
-            "{refused:?}"
-        );
+        assert_matches!(&refused, Err(Error::Unreachable { cause, .. }) if cause.contains("certificate"));
         // The settings turn TLS on, whatever the scheme.
         let config = quorate::client::Config::from_url(&url.replace("rediss", "redis")).map_err(Error::from)?;
         let redis = Redis::with_tls(config, tls);
@@ -242,10 +234,7 @@ fn a_client_that_outlives_its_runtime_is_closed() -> Result<(), Error> {
         .block_on(async { connect("redis://127.0.0.1:1") })?;
     run(async {
         assert_eq!(redis.call(&["PING"]).await, Err(Error::Closed));
-        assert!(matches!(
-            redis.subscribe(Channels::Named, "news", 1).await,
-            Err(Error::Closed)
-        ));
+        assert_matches!(redis.subscribe(Channels::Named, "news", 1).await, Err(Error::Closed));
         Ok(())
     });
     Ok(())

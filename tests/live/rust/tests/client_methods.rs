@@ -1,5 +1,6 @@
 //! The typed methods and the lock of `quorate-tokio`, with a real server.
 
+use std::assert_matches;
 use std::collections::HashMap;
 use std::time::Duration;
 
@@ -25,8 +26,8 @@ fn methods_give_the_same_results_under_both_protocols() {
             assert!(redis.set(text, b"\xff").nx().ex(600).await?);
             assert!(!redis.set(text, 1).nx().await?);
             assert_eq!(redis.mget(&[text, hash]).await?, [Some(vec![255u8]), None]);
-            assert!(matches!(redis.get::<String>(text).await, Err(Error::Type(_))));
-            assert!(matches!(redis.expire(text, 1).nx().xx().await, Err(Error::Reply(_))));
+            assert_matches!(redis.get::<String>(text).await, Err(Error::Type(_)));
+            assert_matches!(redis.expire(text, 1).nx().xx().await, Err(Error::Reply(_)));
 
             let fields = HashMap::from([("a".to_owned(), 1)]);
             redis.transaction(&[redis.hset(hash, &[("a", 1)]).into_argv()]).await?;

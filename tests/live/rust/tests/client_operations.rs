@@ -1,5 +1,6 @@
 //! `quorate-tokio` with real servers: events, statistics, deployments, chosen nodes, scripts and closing.
 
+use std::assert_matches;
 use std::fmt;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
@@ -157,7 +158,7 @@ fn a_script_is_sent_once_to_each_node_and_again_after_a_flush() {
         let has_two = |reply: &&Value| reply.to_string().contains("cmdstat_eval:calls=2,");
         assert_eq!(stats.values().flatten().filter(has_two).count(), 3, "{stats:?}");
         let blocking = redis.call_on_each(Nodes::All, &["BLPOP", "a", "0"]).await;
-        assert!(matches!(blocking, Err(Error::Client(_))), "{blocking:?}");
+        assert_matches!(blocking, Err(Error::Client(_)));
         Ok(())
     });
 }

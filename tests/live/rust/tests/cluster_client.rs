@@ -1,5 +1,6 @@
 //! `Router`, with sockets around it, goes on through all that happens to a cluster.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -170,7 +171,7 @@ fn together(client: &mut Client, keys: &[String], counters: &mut BTreeMap<String
             }
         }
         Err(error) => {
-            assert!(matches!(error.code(), "parts_failed" | "unknown_outcome"), "{error}");
+            assert_matches!(error.code(), "parts_failed" | "unknown_outcome", "{error}");
             tally.unknown.fetch_add(1, Ordering::Relaxed);
         }
     }

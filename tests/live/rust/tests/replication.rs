@@ -2,6 +2,7 @@
 //!
 //! These tests start servers of their own, for they make them primaries and replicas.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
@@ -420,8 +421,9 @@ fn a_real_replica_syncs_from_our_primary_and_info_has_the_same_fields() {
             ours.turn();
             redis.keys() == Value::Integer(101)
         });
-        assert!(
-            matches!(ours.resyncs[..], [Resync::Full { .. }, Resync::Partial { .. }]),
+        assert_matches!(
+            ours.resyncs[..],
+            [Resync::Full { .. }, Resync::Partial { .. }],
             "{:?}",
             ours.resyncs
         );
@@ -461,13 +463,10 @@ fn a_real_primary_resyncs_from_our_promoted_replica_and_loses_divergent_writes()
         });
         let resync = ours.resyncs[0];
         if wrote_since == 0 {
-            assert!(matches!(resync, Resync::Partial { .. }), "{resync:?}");
+            assert_matches!(resync, Resync::Partial { .. });
         } else {
             let lost = |discards: Discarded| matches!(discards, Discarded::Tail { after, bytes } if after == before.offset && bytes > 0);
-            assert!(
-                matches!(resync, Resync::Full { reason: FullReason::AfterFork { .. }, discards } if lost(discards)),
-                "{resync:?}"
-            );
+            assert_matches!(resync, Resync::Full { reason: FullReason::AfterFork { .. }, discards } if lost(discards));
         }
         ours.set(50..60);
         // Our snapshot is that of the beginning: who starts from it has the keys that were set since, and no others.

@@ -1,6 +1,7 @@
 //! The clients of `quorate::revision` at a real etcd, over connections that break, beside etcd's own clients, and through deaths of servers
 //! and of clients.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
@@ -158,7 +159,7 @@ fn an_observer_sees_each_leader_of_an_election() {
     };
     assert_eq!(leader(), None);
     let mut first = candidate("one", etcd.lease());
-    assert!(matches!(first.next_output(), Output::Elected { .. }));
+    assert_matches!(first.next_output(), Output::Elected { .. });
     assert_eq!(leader().as_deref(), Some("one"));
     let lease = etcd.lease();
     let mut second = candidate("two", lease);
@@ -167,7 +168,7 @@ fn an_observer_sees_each_leader_of_an_election() {
     until("etcdctl waits", || queued(&etcd, "e") == 3);
 
     first.election().proclaim(b"one and a half");
-    assert!(matches!(first.next_output(), Output::Proclaimed { .. }));
+    assert_matches!(first.next_output(), Output::Proclaimed { .. });
     assert_eq!(leader().as_deref(), Some("one and a half"));
     first.election().resign();
     assert_eq!(first.next_output(), Output::Resigned);
@@ -178,7 +179,7 @@ fn an_observer_sees_each_leader_of_an_election() {
     // Its program is started anew and leads on; its lease ends, and it does not.
     let mut again = Driver::new(etcd.port, Election::resume(elected));
     again.election().proclaim(b"two again");
-    assert!(matches!(again.next_output(), Output::Proclaimed { .. }));
+    assert_matches!(again.next_output(), Output::Proclaimed { .. });
     assert_eq!(leader().as_deref(), Some("two again"));
     etcd.revoke(lease);
     again.election().proclaim(b"too late");
@@ -248,7 +249,7 @@ fn of_two_transactions_that_collide_one_is_run_again() {
             }
         }
         let [first, second] = &mut both;
-        assert!(matches!(first.next_output(), Output::Committed { .. }));
+        assert_matches!(first.next_output(), Output::Committed { .. });
         let then = second.next_output();
         assert_eq!(then == Output::Conflict, conflicts, "{isolation:?}: {then:?}");
         if conflicts {

@@ -1,5 +1,6 @@
 //! The tokio client at a real etcd. `tests/etcd-failover` has it under faults, with TLS and users.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use quorate::revision::client::{Isolation, SnowflakeConfig};
@@ -256,10 +257,7 @@ async fn the_change_to_json_reaches_tracing() -> Result<(), Error> {
     let _guard = tracing::subscriber::set_default(recorder.clone());
     etcd::connect([url])?.put("k", "").await?;
     let lines = recorder.lines.lock().unwrap();
-    assert!(
-        matches!(&lines[..], [line] if line.starts_with("INFO") && line.contains("using the JSON gateway")),
-        "{lines:?}"
-    );
+    assert_matches!(&lines[..], [line] if line.starts_with("INFO") && line.contains("using the JSON gateway"));
     Ok(())
 }
 

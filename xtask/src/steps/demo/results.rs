@@ -157,6 +157,8 @@ fn text(value: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     const USUAL: &str = r#"{"results": {"as expected": true, "lost": "103"}, "times": {"us": 1}}"#;
@@ -186,7 +188,7 @@ mod tests {
         );
         let tables = comparison.tables();
         let marked: Vec<&str> = tables.lines().filter(|line| line.ends_with("NO")).collect();
-        assert!(matches!(marked[..], [line] if line.starts_with("  lost")), "{tables}");
+        assert_matches!(marked[..], [line] if line.starts_with("  lost"), "{tables}");
     }
 
     #[test]

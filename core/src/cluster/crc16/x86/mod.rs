@@ -69,12 +69,8 @@ fn features() -> (bool, bool) {
     /// In XCR0, the register state that the OS saves: SSE, AVX, and the three parts of AVX-512.
     const SAVED: u64 = 0b1110_0110;
 
-    #[allow(unused_unsafe, reason = "unsafe to call before Rust 1.94")]
-    // SAFETY: every x86-64 CPU has CPUID, and leaf 7 is only read if leaf 0 reports that it exists.
-    let (leaf_1, leaf_7) = unsafe {
-        let has_7 = __cpuid(0).eax >= 7;
-        (__cpuid(1).ecx, has_7.then(|| __cpuid_count(7, 0)))
-    };
+    let leaf_1 = __cpuid(1).ecx;
+    let leaf_7 = (__cpuid(0).eax >= 7).then(|| __cpuid_count(7, 0));
     let clmul = leaf_1 & CLMUL == CLMUL;
     let vpclmul = clmul
         && leaf_1 & AVX == AVX
