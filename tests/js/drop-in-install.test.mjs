@@ -96,11 +96,11 @@ function run(command, cwd, env = {}) {
 }
 
 /** Bundles `app.mjs` with a recipe of the manual, and runs the bundle. */
-async function runBundled(recipe, folder) {
+async function runBundled(recipe, folder, env) {
   await run(recipe, folder, { NODE_PATH: TOOLS });
   // With an alias, the bundle needs no packages.
   if (recipe.includes("--alias")) rmSync(join(folder, "node_modules"), { recursive: true });
-  return run(`node ${recipe.match(/--outfile=(\S+)/)[1]}`, folder);
+  return run(`node ${recipe.match(/--outfile=(\S+)/)[1]}`, folder, env);
 }
 
 async function assertActive(running) {
@@ -171,7 +171,9 @@ for (const [name, target, entry] of CLIENTS) {
           'from "ioredis"',
           `from "${name}"`,
         );
-        const { stdout, stderr } = await runBundled(recipe, start({ "app.mjs": example }));
+        // ioredis 4 calls `url.parse`, of which Node warns outside `node_modules`.
+        const env = target === "ioredis4" ? { NODE_OPTIONS: "--disable-warning=DEP0169" } : {};
+        const { stdout, stderr } = await runBundled(recipe, start({ "app.mjs": example }), env);
         assert.deepEqual({ stdout, stderr }, { stdout: OUTPUT, stderr: "" });
       });
     }

@@ -123,10 +123,13 @@ def test_etcd_loses_its_leader_under_a_watch(etcd_cluster):
 
 
 def keeps_its_first_map(servers):
-    """redis-py 8.1 reads its map again only after certain errors. A command for all masters goes to a former one."""
+    """The program lists the masters only once, so a command for all of them goes to a former one."""
     with redis.RedisCluster.from_url(servers.url) as client:
-        servers.advance("60s")  # Every fault is over.
-        client.flushall()
+        masters = client.get_primaries()
+    servers.advance("60s")  # Every fault is over.
+    for node in masters:
+        with redis.Redis(node.host, node.port) as master:
+            master.flushall()
 
 
 def trusts_its_lock(servers):
@@ -145,7 +148,7 @@ def reads_from_a_replica(servers):
     """redis-py stays with a replica as long as it answers."""
     sentinels = redis.Sentinel(servers.sentinels, sentinel_kwargs=ONCE)
     master, replica = sentinels.master_for("m1", **ONCE), sentinels.slave_for("m1", **ONCE)
-    with contextlib.suppress(redis.RedisError):
+    with sentinels, master, replica, contextlib.suppress(redis.RedisError):
         for _ in range(25):
             written = master.incr("n")
             servers.advance("1s")

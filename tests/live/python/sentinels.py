@@ -43,8 +43,8 @@ atexit.register(_RESERVED.close)
 
 
 def free_port() -> int:
-    """A port that stays free until `release_ports`, as does that of its cluster bus: no outgoing connection gets one so low, and
-    other runs of these tests find it taken for UDP."""
+    """A port that stays free until `release_ports`, as does that of its cluster bus: no outgoing connection gets one so low,
+    and other runs of these tests find it taken for UDP."""
     for port in itertools.islice(_CANDIDATES, len(_PORTS)):
         with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as mark:
             mark.bind(("127.0.0.1", port))

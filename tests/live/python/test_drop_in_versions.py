@@ -11,7 +11,7 @@ from quorate.compat import _clients
 ROOT = Path(__file__).resolve().parents[3]
 # One environment holds one version of a package. The newest are in requirements-dev.txt, and pip installs the others apart.
 OLDER = [("redis", "4.6.0"), ("redis", "5.3.1"), ("redis", "6.4.0"), ("redis", "7.4.1")]
-VERSIONS = [*OLDER, ("redis", "8.1.0"), ("valkey", "6.2.0")]
+VERSIONS = [*OLDER, ("redis", "8.2.1"), ("valkey", "6.2.0")]
 IMPORT = "from quorate.compat import hiredis"
 
 
