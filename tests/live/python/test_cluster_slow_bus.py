@@ -1,13 +1,14 @@
 """Cluster operations whose commands overtake the messages of the cluster bus."""
 
+import contextlib
 import threading
 import time
 
-from clusters import cluster
+from clusters import Member, cluster
 from members import Relay
 from operations import Ledger, drive, once
-from quorate.cluster.operation import MoveSlots
-from sentinels import eventually
+from quorate.cluster.operation import Create, MoveSlots
+from sentinels import eventually, free_port, redis_server
 
 PING, PONG = b"\0\0", b"\0\1"
 
@@ -61,3 +62,29 @@ def test_slots_that_return_to_their_former_owner_keep_their_keys(tmp_path):
             hold = once("NODE", lambda: relay.hold(PING))
             report = move(first, hold, once("NODE", relay.wait), once("NODE", relay.release, 2))
         assert (ledger.missing(), report.changes[1:]) == ([], [])
+
+
+def test_a_late_meeting_does_not_hide_a_new_replica(tmp_path):
+    """If the meeting arrives after the new role, Valkey 9.1 takes the replica for a primary for good."""
+    with contextlib.ExitStack() as stack:
+        members = []
+        for _ in range(6):
+            members.append(Member(tmp_path, free_port(), 15_000, redis_server(), 1))
+            stack.callback(members[-1].kill)
+        viewer, replica, released = members[0], members[-1], threading.Event()
+        relay = Relay(viewer.port + 10_000)
+        stack.enter_context(relay.listener)
+        relay.is_cut = lambda _: not released.wait(30)
+
+        def meet_again():
+            replica.tell("CLUSTER", "MEET", *viewer.address, relay.listener.getsockname()[1])
+            eventually("the meeting is held", lambda: relay.links)
+            threading.Timer(4, released.set).start()
+
+        def flags():
+            lines = map(bytes.split, viewer.tell("CLUSTER", "NODES").splitlines())
+            return next(words[2] for words in lines if words[0] == replica.id.encode())
+
+        drive([member.address for member in members], Create(1), once("MEET", meet_again))
+        eventually("the meeting is over", lambda: not relay.links)
+        eventually("the role is known", lambda: flags() == b"slave")

@@ -303,6 +303,11 @@ impl Planner {
     /// Waits until a node replicates a primary. Before its first snapshot it cannot replace that primary.
     fn attach(&mut self, replica: &Status, primary: &Status) -> Result<(), Obstacle> {
         if replica.primary() != Some(primary.id()) {
+            // A `MEET` in flight still calls the node a primary. If it arrives last, Valkey 9.1 may believe that for
+            // good (valkey-io/valkey#5807).
+            if replica.is_meeting {
+                return Err(Obstacle::unsettled(replica.address(), "is meeting a new node"));
+            }
             self.command(replica, &["CLUSTER", "REPLICATE", primary.id()]);
         } else if replica.info("master_link_status") == "up" {
             return Ok(());
