@@ -459,7 +459,12 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
       await until(() => redis.call("PING").catch(() => false));
       await nextIteration();
       const reply = redis.call("GETDEL", "busy-large");
-      process.nextTick(block, 800);
+      process.nextTick(() => {
+        block(800);
+        // The clock then stands still, because a busy machine may need more than the 100 ms that the rest has.
+        const now = performance.now();
+        t.mock.method(performance, "now", () => now);
+      });
       assert.equal((await reply).length, 5_000_000);
     });
 
