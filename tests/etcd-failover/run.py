@@ -192,8 +192,7 @@ def run(commands, folder, options):
         if deployment.is_restored:
             restore(members, consumers, jobs)
         faults = inject_faults(deployment, members, balancer, consumers, jobs, options.jobs, random.Random(options.seed))
-        while left := remaining_jobs(members):
-            wait_until("another of the last jobs was done", consumers, lambda: remaining_jobs(members) < left)
+        wait_until("all jobs were done", consumers, lambda: remaining_jobs(members) == 0)
         # The first line stops a consumer's writes. The end of its input closes its client.
         for consumer in consumers:
             print(file=consumer.process.stdin, flush=True)
