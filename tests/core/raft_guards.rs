@@ -129,12 +129,22 @@ fn the_voter_0_is_named_as_the_reason_for_a_refused_start() {
 }
 
 #[test]
-fn a_leader_that_requests_a_snapshot_is_not_told_that_there_is_no_leader() {
-    let error = leader_of(3, 1).request_snapshot().unwrap_err();
-    assert_matches!(error, Error::ProposalDropped(_));
-    assert!(error.to_string().contains("this node is the leader"), "{error}");
-    let error = node(3).request_snapshot().unwrap_err();
-    assert!(error.to_string().contains("no leader is known"), "{error}");
+fn a_refused_request_for_a_snapshot_names_its_one_cause() {
+    let mut installing = node(3);
+    let voters = Stored::group(&[1, 2, 3]).conf_state;
+    installing.step(with_snapshot(2, 1, snapshot(5, 1, voters))).unwrap();
+    let causes = [
+        (leader_of(3, 1), "this node is the leader"),
+        (installing, "installing"),
+        (node(3), "no leader is known"),
+    ];
+    for (node, cause) in &causes {
+        let error = node.clone().request_snapshot().unwrap_err();
+        assert_matches!(error, Error::ProposalDropped(_));
+        for (_, text) in &causes {
+            assert_eq!(error.to_string().contains(text), text == cause, "{error}");
+        }
+    }
 }
 
 #[test]

@@ -1361,7 +1361,8 @@ typedef struct quorate_raft_error {
     /**
      * For QUORATE_ERR_PROPOSAL_DROPPED, the cause: "no_leader", "not_forwarded", "removed", "transferring",
      * "uncommitted_limit" or "empty"; for a membership change also "conf_change_pending", "joint" or "not_joint". A
-     * static string, never NULL.
+     * request for a snapshot gets "not_forwarded" on the leader and "transferring" while one is being installed, both
+     * without a `node_id`. A static string, never NULL.
      */
     const char *reason;
     /**

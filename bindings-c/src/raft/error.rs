@@ -13,7 +13,8 @@ use crate::error::*;
 pub struct quorate_raft_error {
     /// For QUORATE_ERR_PROPOSAL_DROPPED, the cause: "no_leader", "not_forwarded", "removed", "transferring",
     /// "uncommitted_limit" or "empty"; for a membership change also "conf_change_pending", "joint" or "not_joint". A
-    /// static string, never NULL.
+    /// request for a snapshot gets "not_forwarded" on the leader and "transferring" while one is being installed, both
+    /// without a `node_id`. A static string, never NULL.
     pub reason: *const c_char,
     /// The ID of the leader (reason "not_forwarded"), of the transfer target (reason "transferring"), or of the node
     /// that is not a member (QUORATE_ERR_UNKNOWN_PEER).

@@ -13,7 +13,10 @@ export class StoredError extends RaftError {}
 
 /** {@core raft::Error::ProposalDropped} `code` is `proposal_dropped`. */
 export class ProposalDropped extends RaftError {
-  /** Why the proposal was dropped. */
+  /**
+   * Why the proposal was dropped. A request for a snapshot gets `not_forwarded` on the leader and `transferring` while
+   * one is being installed, both without a {@link nodeId}.
+   */
   declare readonly refusal: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty" | "conf_change_pending" | "joint" | "not_joint";
   /**
    * Why the proposal was dropped, but `empty` for a refused membership change.

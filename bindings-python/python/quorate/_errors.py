@@ -176,8 +176,8 @@ class ProposalDropped(RaftError):
     _fields = ("reason", "node_id")
     reason: str
     """The reason: ``no_leader``, ``not_forwarded``, ``removed``, ``transferring``, ``uncommitted_limit`` or ``empty``.
-    For a membership change, also ``conf_change_pending``, ``joint`` or ``not_joint``. A needless request for a snapshot
-    is ``not_forwarded``, without a ``node_id``.
+    For a membership change, also ``conf_change_pending``, ``joint`` or ``not_joint``. A request for a snapshot gets
+    ``not_forwarded`` on the leader and ``transferring`` while one is being installed, both without a ``node_id``.
     """
     node_id: int
     """The ID of the leader (``not_forwarded``) or of the transfer's target (``transferring``); otherwise 0."""

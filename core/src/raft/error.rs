@@ -40,7 +40,7 @@ pub enum Error {
     /// The snapshot that `request_snapshot` asked for has not arrived within 20 election timeouts, and the node has
     /// dropped an append. It goes on waiting.
     #[error(
-        "the requested snapshot is overdue, and this node takes no entries until it arrives or the node restarts: the leader is slow to send it, or is an etcd member, which ignores request_snapshot"
+        "the requested snapshot is overdue, and this node falls behind until it arrives or the node restarts: the leader is slow to send it, or is an etcd member, which ignores request_snapshot"
     )]
     SnapshotOverdue,
     /// A read was dropped because no leader is known.
@@ -129,9 +129,12 @@ impl Dropped {
     pub fn text(self) -> &'static str {
         match self {
             Self::NoLeader => "no leader is known",
-            Self::NotForwarded { lead: NONE } => "no snapshot is needed: this node is the leader, or is installing one",
+            Self::NotForwarded { lead: NONE } => {
+                "this node is the leader; transfer leadership, then request the snapshot"
+            }
             Self::NotForwarded { .. } => "not the leader, and forwarding is disabled",
             Self::Removed => "this leader was removed from the group",
+            Self::Transferring { to: NONE } => "this node is already installing a snapshot",
             Self::Transferring { .. } => "leadership transfer in progress",
             Self::UncommittedLimit => "max_uncommitted_size exceeded",
             Self::Empty => "it has no entries",

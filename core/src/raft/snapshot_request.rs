@@ -18,8 +18,12 @@ impl Raft {
     // ---- the follower
 
     pub(super) fn request_snapshot(&mut self) -> Result<(), Error> {
-        if self.role == Role::Leader || self.log.has_incoming_snapshot() {
+        // `Dropped` is released as an exhaustive enum, so these two causes are existing reasons without a node.
+        if self.role == Role::Leader {
             return Err(Error::ProposalDropped(Dropped::NotForwarded { lead: NONE }));
+        }
+        if self.log.has_incoming_snapshot() {
+            return Err(Error::ProposalDropped(Dropped::Transferring { to: NONE }));
         }
         if self.lead == NONE {
             return Err(self.dropped(Dropped::NoLeader));

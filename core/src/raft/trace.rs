@@ -293,15 +293,15 @@ impl ConfChangeRefusal {
 pub enum Dropped {
     /// No leader is known.
     NoLeader,
-    /// This node is not the leader, and proposal forwarding is disabled. A request for a snapshot gets this on the
-    /// leader, and while one is being installed; `lead` is then 0.
+    /// This node is not the leader, and proposal forwarding is disabled. If `lead` is 0, the leader itself has
+    /// requested a snapshot.
     NotForwarded {
         /// The leader's ID.
         lead: NodeId,
     },
     /// This node is the leader, but was removed from the group.
     Removed,
-    /// A leadership transfer is in progress.
+    /// A leadership transfer is in progress. If `to` is 0, a snapshot was requested while one is being installed.
     Transferring {
         /// The ID of the transfer target.
         to: NodeId,
