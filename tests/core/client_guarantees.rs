@@ -1183,6 +1183,27 @@ fn a_half_open_connection_is_closed_after_its_write_and_its_wait_have_timed_out(
 }
 
 #[test]
+fn a_refused_login_names_the_sentinels_options_only_if_it_used_them() {
+    for (query, is_sentinel) in [
+        ("&sentinel_password=x", true),
+        ("&sentinel_username=u", true),
+        ("", false),
+    ] {
+        let mut net = net(&format!("redis-sentinel://:secret@s?master=orders{query}"));
+        net.shows_handshakes = true;
+        net.submit("GET bar");
+        let error = only_error(
+            net.wait(20_000, &mut |address, command| match command.split(' ').next() {
+                Some("HELLO" | "AUTH") => Some("-WRONGPASS no\r\n".into()),
+                _ => sentinel(address, command, "a:1"),
+            }),
+        );
+        assert_matches!(&error, Error::Refused { message, .. } if message.starts_with("WRONGPASS no"));
+        assert_eq!(error.to_string().contains("sentinel_password"), is_sentinel, "{error}");
+    }
+}
+
+#[test]
 fn a_wait_names_a_refused_login() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         let mut net = connected(url);

@@ -234,7 +234,10 @@ impl Client {
                 self.close(index);
             }
             HandshakeStatus::Busy(message) => self.close_with_cause(index, message),
-            HandshakeStatus::Refused(message) => {
+            HandshakeStatus::Refused(mut message) => {
+                if connection.purpose.is_sentinel() {
+                    message.push_str(" (the login at sentinels is set by sentinel_username and sentinel_password)");
+                }
                 let address = connection.address.clone();
                 self.close_with_error(index, Error::Refused { address, message });
             }
