@@ -112,8 +112,8 @@ test("the failover lesson ends when the replicas and the client follow the new m
   const state = await inLab(page, ({ run }) => ["follows 1", "follows 3", "value 2 x"].map((one) => run.ask(one)));
   assert.deepEqual(state, ["2", "2", "2"]);
   assert.deepEqual(
-    steps.slice(-3).map(({ flowLabels }) => flowLabels.filter((label) => /^(order|write)/.test(label))),
-    [["order: copy S2"], ["write x=2"], ["order: copy S2"]],
+    steps.slice(-3).map(({ flowLabels }) => flowLabels.filter((label) => /^(order|write|OK)/.test(label))),
+    [["order: copy S2"], ["write x=2", "OK"], ["order: copy S2"]],
   );
 });
 
