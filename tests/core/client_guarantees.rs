@@ -1203,6 +1203,53 @@ fn a_refused_login_names_the_sentinels_options_only_if_it_used_them() {
     }
 }
 
+const ONE_SENTINEL_REFUSES: &str = "redis-sentinel://:secret@s1,s2?master=orders&sentinel_password=x";
+
+#[test]
+fn a_sentinels_later_refusal_does_not_hide_the_masters() {
+    let mut net = net(ONE_SENTINEL_REFUSES);
+    net.shows_handshakes = true;
+    net.submit("GET bar");
+    let mut has_master_refused = false;
+    let ended = net.wait(20_000, &mut |address, command| match address {
+        "a:1" => {
+            has_master_refused = true;
+            Some("-WRONGPASS no\r\n".into())
+        }
+        "s2:26379" => Some("-ERR no password is set\r\n".into()),
+        _ if has_master_refused => None,
+        _ => sentinel(address, command, "a:1"),
+    });
+    assert_eq!(
+        only_error(ended).to_string(),
+        "a:1 refused the connection: WRONGPASS no"
+    );
+}
+
+#[test]
+fn a_sentinels_refusal_neither_hides_an_unreachable_master_nor_ends_the_wait_for_a_failover() {
+    let mut net = net(ONE_SENTINEL_REFUSES);
+    net.shows_handshakes = true;
+    net.submit("GET bar");
+    let mut answer = |address: &str, command: &str| match address {
+        "a:1" => None,
+        "s2:26379" => Some("-ERR no password is set\r\n".into()),
+        _ => sentinel(address, command, "a:1"),
+    };
+    assert_eq!(net.wait(50_000, &mut answer), []);
+    let text = only_error(net.wait(20_000, &mut answer)).to_string();
+    assert!(text.ends_with("a:1 is unreachable: a:1: no route"), "{text}");
+}
+
+#[test]
+fn a_sentinels_error_reply_is_not_explained_by_another_sentinels_failure() {
+    let mut net = net("redis-sentinel://s1,s2,s3?master=orders");
+    net.submit("GET bar");
+    let mut answer = |address: &str, _: &str| (address == "s2:26379").then(|| "-NOAUTH\r\n".into());
+    let text = only_error(net.wait(20_000, &mut answer)).to_string();
+    assert!(text.ends_with("sentinel s2:26379 replied \"NOAUTH\""), "{text}");
+}
+
 #[test]
 fn a_wait_names_a_refused_login() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {

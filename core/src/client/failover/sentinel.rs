@@ -29,12 +29,19 @@ pub(crate) struct Sentinels {
     waiting: SortedMap<u64, usize>,
     /// The connection of each of discovery's links.
     links: SortedMap<u64, usize>,
-    /// The latest refusal, and whether it came from a sentinel.
-    pub(crate) refusal: Option<(Error, bool)>,
-    /// Why one of discovery's connections last failed.
-    last_failure: Option<String>,
+    at_sentinels: Failures,
+    at_servers: Failures,
     /// The settings for handshakes with sentinels.
     pub(crate) config: Config,
+}
+
+/// The failures of discovery's connections to one kind of peer, since it last found a server.
+#[derive(Clone, Debug, Default)]
+struct Failures {
+    /// The latest refusal.
+    refusal: Option<Error>,
+    /// Why a connection last failed.
+    last_cause: Option<String>,
 }
 
 impl Sentinels {
@@ -66,8 +73,8 @@ impl Sentinels {
             name: name.clone(),
             waiting: SortedMap::new(),
             links: SortedMap::new(),
-            refusal: None,
-            last_failure: None,
+            at_sentinels: Failures::default(),
+            at_servers: Failures::default(),
             config: config.for_sentinels(),
         })
     }
@@ -149,10 +156,23 @@ impl Sentinels {
 
     /// Frees one of discovery's own connections, which has lost its socket.
     pub(crate) fn probe_lost(&mut self, connections: &mut Connections, index: usize) {
-        if let Some(cause) = &connections[index].last_failure {
-            self.last_failure = Some(format!("{}: {cause}", connections[index].address));
+        let connection = &connections[index];
+        if let Some(cause) = &connection.last_failure {
+            self.failures_of(connection.purpose).last_cause = Some(format!("{}: {cause}", connection.address));
         }
         connections.release(index);
+    }
+
+    /// Records that the peer of one of discovery's connections has refused it.
+    pub(crate) fn refused(&mut self, purpose: Purpose, error: Error) {
+        self.failures_of(purpose).refusal = Some(error);
+    }
+
+    fn failures_of(&mut self, purpose: Purpose) -> &mut Failures {
+        match purpose.is_sentinel() {
+            true => &mut self.at_sentinels,
+            false => &mut self.at_servers,
+        }
     }
 
     pub(crate) fn disconnected(&mut self, link: u64, now: u64) {
@@ -194,8 +214,8 @@ impl Sentinels {
                     }
                 }
                 Output::Resolved { request, link, .. } => {
-                    self.refusal = None;
-                    self.last_failure = None;
+                    self.at_sentinels = Failures::default();
+                    self.at_servers = Failures::default();
                     let waiting = self.waiting.remove(&request);
                     if let (Some(to), Some(&from)) = (waiting, self.links.get(&link)) {
                         cx.connections[from].socket.discovery_link = Some(link);
@@ -241,25 +261,55 @@ impl Sentinels {
             _ => format!("no answer within {waited} ms"),
         };
         let address = connection.address.clone();
-        self.last_failure.get_or_insert_with(|| format!("{address}: {cause}"));
+        let failures = self.failures_of(connection.purpose);
+        failures.last_cause.get_or_insert_with(|| format!("{address}: {cause}"));
         cx.outbox.counters.connection_failures += 1;
         cx.outbox
             .emit(|| Event::new(EventKind::ConnectFailed, Level::Warning, Some(&address), Some(&cause)));
     }
 
-    pub(crate) fn no_master_error(&self, failure: Failure) -> Error {
+    /// Returns whether a server that the sentinels named has refused a connection. Asking them again would not help.
+    pub(crate) fn has_server_refused(&self) -> bool {
+        self.at_servers.refusal.is_some()
+    }
+
+    /// Returns the error for a request that discovery has given up, and forgets the refusals.
+    pub(crate) fn take_error(&mut self, failure: Failure) -> Error {
+        let error = self.explain(failure);
+        self.at_sentinels.refusal = None;
+        self.at_servers.refusal = None;
+        error
+    }
+
+    /// Returns the error for a failure. Once a sentinel has named a server, other sentinels' failures are not its cause.
+    fn explain(&self, failure: Failure) -> Error {
+        if let Some(refusal) = &self.at_servers.refusal {
+            return refusal.clone();
+        }
+        let cause = match (&failure, &self.at_sentinels.refusal) {
+            (Failure::NodeUnreachable { .. }, _) => self.at_servers.last_cause.as_ref(),
+            (Failure::WrongRole { .. } | Failure::NoReplica { .. }, _) => None,
+            (_, Some(refusal)) => return refusal.clone(),
+            (Failure::SentinelRefused { .. }, None) => None,
+            (_, None) => self
+                .at_sentinels
+                .last_cause
+                .as_ref()
+                .or(self.at_servers.last_cause.as_ref()),
+        };
         let (name, failure) = (self.name.clone(), failure.into());
         self.config
-            .with_cause(Error::NoMaster { name, failure }, self.last_failure.clone())
+            .with_cause(Error::NoMaster { name, failure }, cause.cloned())
     }
 
     /// Returns the error that a connection waiting for discovery would get if discovery gave up now, or `None` if no
     /// attempt has failed yet.
     pub(crate) fn pending_error(&self, index: usize) -> Option<Error> {
         let (request, _) = self.waiting.iter().find(|(_, waiting)| **waiting == index)?;
-        let failure = self.discovery.failure_of(*request).cloned();
-        let refusal = self.refusal.clone().map(|(refusal, _)| refusal);
-        refusal.or_else(|| Some(self.no_master_error(failure?)))
+        match self.discovery.failure_of(*request) {
+            Some(failure) => Some(self.explain(failure.clone())),
+            None => self.at_servers.refusal.clone().or(self.at_sentinels.refusal.clone()),
+        }
     }
 }
 

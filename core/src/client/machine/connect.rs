@@ -133,17 +133,14 @@ impl Client {
 
     fn discovery_failed(&mut self, index: usize, failure: Failure) {
         let Some(sentinels) = &mut self.sentinels else { return };
+        let is_final = sentinels.has_server_refused();
         // The sentinels know the master, so the settings are right, and a failover may bring a server that answers.
         let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
-            && sentinels.refusal.is_none()
+            && !is_final
             && !self.provider.is_unanswered
             && self.config.recovery.awaits_first_failover
             && !matches!(self.connections[index].purpose, Purpose::Session(_));
-        let (error, is_final) = match sentinels.refusal.take() {
-            // Another sentinel may still return the master's address.
-            Some((refusal, is_sentinel)) => (refusal, !is_sentinel),
-            None => (sentinels.no_master_error(failure), false),
-        };
+        let error = sentinels.take_error(failure);
         if matches!(error, Error::Refused { .. }) {
             self.subscriptions
                 .connection_refused(&mut context!(self), index, &error);

@@ -53,7 +53,7 @@ impl Client {
     pub(super) fn close_with_error(&mut self, index: usize, error: Error) {
         let cause = error.to_string();
         match (self.connections[index].purpose, &mut self.sentinels) {
-            (Purpose::Discovery { is_sentinel, .. }, Some(sentinels)) => sentinels.refusal = Some((error, is_sentinel)),
+            (purpose @ Purpose::Discovery { .. }, Some(sentinels)) => sentinels.refused(purpose, error),
             (Purpose::Node { .. }, _) => self.node_refused(index, error),
             _ => {
                 self.subscriptions
