@@ -30,7 +30,7 @@ def test_persisted_state_restores_only_with_the_same_group_id():
     leader(disk, group_id=7)
     again = raft.Node(raft.Config(id=1, seed=1), raft.Stored(**disk), group_id=7)
     assert (again.term, list(again.conf_state.voters)) == (7_000_000_002, [1])
-    with pytest.raises(raft.StoredError, match="another id"):
+    with pytest.raises(raft.StoredError, match=r"another id.*check group_id"):
         raft.Node(raft.Config(id=1, seed=1), raft.Stored(**disk), group_id=8)
     with pytest.raises(raft.ConfigError, match="group id"):
         leader({}, group_id=0)

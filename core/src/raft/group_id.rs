@@ -34,7 +34,8 @@ pub(super) fn claim(stored: &mut Stored, group_id: u64) -> Result<(), Error> {
     {
         true => Ok(()),
         false => Err(Error::Stored(
-            "it belongs to a group with another id, or with none; start this member from an empty disk, under a new node id",
+            "it belongs to a group with another id, or with none; check group_id, which must equal the stored term \
+             divided by a billion. If the id is right, start this member from an empty disk, under a new node id",
         )),
     }
 }
