@@ -499,7 +499,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_NOT_APPLYING = -515,
     /**
-     * Raft: The index cannot be compacted: it is not applied, not durable, or already compacted.
+     * Raft: The index cannot be compacted: it is not applied, not durable, or below the last compacted index.
      */
     QUORATE_ERR_NOT_COMPACTABLE = -516,
     /**

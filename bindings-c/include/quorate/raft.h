@@ -582,8 +582,8 @@ typedef struct quorate_raft_members quorate_raft_members;
  *     }
  *
  * Once an input has contradicted the committed log, the node is fenced, and any input may return QUORATE_ERR_CORRUPT.
- * Each function lists its other errors. A rejected input changes nothing. A function's views are valid until the same
- * function is called again on that node, or the node is freed.
+ * Each function lists its other errors. A rejected input changes nothing, except with QUORATE_ERR_SNAPSHOT_OVERDUE. A
+ * function's views are valid until the same function is called again on that node, or the node is freed.
  */
 typedef struct quorate_raft_node quorate_raft_node;
 
@@ -1883,7 +1883,7 @@ enum quorate_status quorate_raft_node_snapshot_taken(struct quorate_raft_node *n
 /**
  * Drops the entries up to and including `index` from the in-memory log. They must be applied and durable.
  *
- * Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
+ * Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or if `index` is below the last compacted one.
  */
 enum quorate_status quorate_raft_node_compact(struct quorate_raft_node *node, uint64_t index);
 
@@ -2149,7 +2149,7 @@ enum quorate_status quorate_raft_ready_node_snapshot_taken(struct quorate_raft_r
 /**
  * Drops the entries up to and including `index` from the in-memory log. They must be applied and durable.
  *
- * Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
+ * Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or if `index` is below the last compacted one.
  */
 enum quorate_status quorate_raft_ready_node_compact(struct quorate_raft_ready_node *node, uint64_t index);
 

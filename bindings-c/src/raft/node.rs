@@ -55,8 +55,8 @@ use crate::machine::{Machine, MachineHandle, machine, make, query, update, write
 ///     }
 ///
 /// Once an input has contradicted the committed log, the node is fenced, and any input may return QUORATE_ERR_CORRUPT.
-/// Each function lists its other errors. A rejected input changes nothing. A function's views are valid until the same
-/// function is called again on that node, or the node is freed.
+/// Each function lists its other errors. A rejected input changes nothing, except with QUORATE_ERR_SNAPSHOT_OVERDUE. A
+/// function's views are valid until the same function is called again on that node, or the node is freed.
 pub struct quorate_raft_node(Machine<raft::Node, NodeViews<OutputViews>>);
 machine!(quorate_raft_node(raft::Node, NodeViews<OutputViews>), b"Qrnode\x00\x01");
 lifecycle!(quorate_raft_node: free, clone, state_hash, error_code, error);
@@ -538,7 +538,7 @@ pub unsafe extern "C" fn quorate_raft_node_snapshot_taken(
 
 /// {@core raft::Node::compact}
 ///
-/// Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
+/// Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or if `index` is below the last compacted one.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_compact(node: *mut quorate_raft_node, index: u64) -> quorate_status {
     // SAFETY: the header requires that `node` is NULL or a live handle.

@@ -395,7 +395,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_snapshot_taken(
 
 /// {@core raft::ReadyNode::compact}
 ///
-/// Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
+/// Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or if `index` is below the last compacted one.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_compact(
     node: *mut quorate_raft_ready_node,

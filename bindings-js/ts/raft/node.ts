@@ -47,8 +47,8 @@ import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
  * {@members raft::Node} A member of a Raft group.
  *
  * Report events with its methods. After each call, carry out the outputs of {@link drain} or {@link poll}, in order. A
- * rejected call throws a `RaftError` and changes nothing. After an input that contradicts the committed log, every
- * input method throws `Corrupt`.
+ * rejected call throws a `RaftError` and, unless that is `SnapshotOverdue`, changes nothing. After an input that
+ * contradicts the committed log, every input method throws `Corrupt`.
  *
  * ```js
  * const node = new Node({ id: 1, seed: 42 }, Stored.group([1]), { groupId: 7 });

@@ -149,7 +149,10 @@ class ReplyError(Error):
 
 
 class RaftError(_CodedError):
-    """The base class of all errors of a Raft node. The failed call leaves the node unchanged, except for `Corrupt`."""
+    """The base class of all errors of a Raft node.
+
+    The failed call leaves the node unchanged, except for `Corrupt` and `SnapshotOverdue`.
+    """
 
     _fields: typing.ClassVar[tuple[str, ...]] = ()
 
@@ -255,7 +258,7 @@ class ConfChangeSkipped(RaftError, ValueError):
 
 
 class NotCompactable(RaftError, ValueError):
-    """An index cannot be compacted: it is not applied, not durable, or already compacted (code ``not_compactable``)."""
+    """An index is not applied, not durable, or below the last compacted one (code ``not_compactable``)."""
 
     _fields = ("index",)
     index: int

@@ -5,7 +5,8 @@ use super::membership::MembershipError;
 use super::message::{MessageKind, NONE, NodeId};
 use super::trace::{ConfChangeRefusal, Dropped};
 
-/// The reason why a Raft node rejected an input. The node's state is unchanged, except after [`Error::Corrupt`].
+/// The reason why a Raft node rejected an input. The node's state is unchanged, except after [`Error::Corrupt`] and
+/// [`Error::SnapshotOverdue`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
@@ -38,7 +39,7 @@ pub enum Error {
         reason: &'static str,
     },
     /// The snapshot that `request_snapshot` asked for has not arrived within 20 election timeouts, and the node has
-    /// dropped an append. It goes on waiting.
+    /// dropped an append. It goes on waiting, and the append still counts as contact with the leader.
     #[error(
         "the requested snapshot is overdue, and this node falls behind until it arrives or the node restarts: the leader is slow to send it, or is an etcd member, which ignores request_snapshot"
     )]
@@ -71,7 +72,7 @@ pub enum Error {
         /// The highest valid index.
         to: u64,
     },
-    /// The index cannot be compacted: it is not applied, not durable, or already compacted.
+    /// The index cannot be compacted: it is not applied, not durable, or below the last compacted index.
     #[error("index {0} cannot be compacted")]
     NotCompactable(u64),
     /// The snapshot is older than the previous one, or covers entries that were not yet emitted for applying.

@@ -89,7 +89,7 @@ impl ErrorKind {
             Self::InvalidBoolean => "t or f",
             Self::InvalidNull => "CR LF right after _",
             Self::InvalidBigNumber => "a decimal integer",
-            Self::InvalidVerbatim => "three bytes and a colon before the text",
+            Self::InvalidVerbatim => "a length of at least 4, and three bytes and a colon before the text",
             Self::InvalidChunk => "a chunk, which starts with ;",
             Self::MissingTerminator => "CR LF after the payload",
             Self::LineBreakInLine => "no CR or LF inside a line, and CR LF at its end",
@@ -118,7 +118,8 @@ pub struct Error {
     /// The kind of error.
     pub kind: ErrorKind,
     /// The offset of the offending byte, counted from the first byte fed. For limits and unfinished payloads it is the
-    /// value's type byte; otherwise it is the first invalid byte.
+    /// value's type byte, and for an invalid verbatim string the start of its payload. Otherwise it is the first invalid
+    /// byte.
     pub offset: u64,
     /// The limit that was exceeded, or 0 if this is not a limit error.
     limit: u64,
