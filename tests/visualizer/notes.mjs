@@ -204,8 +204,33 @@ test("the errors of Go's libraries are not credited to etcd", () => {
 test("words in a client's key choose no note", () => {
   const log = ofEtcd('read-only range request "key:\\"crc mismatch\\" " took too long (2s) to execute');
   assert.deepEqual(findings(log).kinds, ["slowRequests"]);
-  for (const start of ["<lua> ", "Protocol error from client: id=7. Query buffer during protocol error: "])
-    assert.deepEqual(findings(ofRedis(`${start}No space left on device`)).kinds, ["otherWarning"]);
+  for (const [start, kind] of [
+    ["<lua> ", "otherWarning"],
+    ["Protocol error from client: id=7. Query buffer during protocol error: ", "otherWarning"],
+    ["== CRITICAL == This replica is sending an error to its master: 'unknown command 'x', with args ", "diverged"],
+    ["== CRITICAL == This server is sending an error to its AOF-loading-client: '", "otherWarning"],
+    ["Latest backlog is: '", "otherWarning"],
+    ["argv[1]: '", "otherWarning"],
+    ["key '", "otherWarning"],
+  ])
+    assert.deepEqual(findings(ofRedis(`${start}No space left on device`)).kinds, [kind], start);
+});
+
+test("a transfer of leadership that timed out is no slow request", () => {
+  const error = "etcdserver: request timed out, leader transfer took too long";
+  assert.deepEqual(findings(ofEtcd(`${A} failed to transfer leadership (${error})`)).kinds, ["timeout"]);
+});
+
+test("lines of one process id that started on several ports are credited to no server", () => {
+  const { roles, recording } = findings(
+    redis("M", [
+      [0, "Running mode=cluster, port=7001."],
+      [0, "Running mode=cluster, port=7002."],
+      [1, "Failover election won: I'm the new master."],
+    ]),
+  );
+  assert.deepEqual(roles, ["? won an election, and became a master."]);
+  assert.match(recording.caveats[0]("en"), /mixes several servers/);
 });
 
 test("a line keeps its own time, and a small step back begins another log", () => {
@@ -321,7 +346,7 @@ test("a new process joins a server only if it starts on the same port, after tha
   // Two hosts use one port.
   assert.deepEqual(writers(start(7, 0, 7001), start(8, 1, 7001), promoted(7, 2)), ["log (pid 7)"]);
   // Two containers use one process id.
-  assert.deepEqual(writers(start(1, 0, 7001), start(1, 1, 7002), promoted(1, 2)), ["log"]);
+  assert.deepEqual(writers(start(1, 0, 7001), start(1, 1, 7002), promoted(1, 2)), ["?"]);
 
   for (const form of [
     (text) => text.replace(/^(\d+):M (.*?) 2026/gm, "[$1] $2"),

@@ -78,8 +78,15 @@ const ANY_NOTE = anyOf(
 /** Newer servers put a name in brackets after each node's id. */
 const NODE_NAME = /([0-9a-f]{40}) \([^)]*\)/g;
 /** Keys, commands and scripts of clients, which may have any words. */
-const CLIENT_DATA =
-  /\b(?:key|range_end):\\?"[^"]*"|(?:qbuf initial bytes: |Query buffer during protocol error: |^<lua> ).*/g;
+const CLIENT_DATA = anyOf(
+  [
+    /\b(?:key|range_end):\\?"[^"]*"/,
+    /(?:qbuf initial bytes: |Query buffer during protocol error: |^<lua> ).*/,
+    // afterErrorReply and showLatestBacklog, then logCurrentClient in a crash report.
+    /: '(?<=^== CRITICAL == [^']*').*|^Latest backlog is: .*|^argv\[\d+\]: .*|^key '.*/,
+  ],
+  "g",
+);
 
 /** Returns what is known about a line, or undefined if it is unknown and has a low level. */
 export function recognize(line: ParsedLine): Recognized | undefined {

@@ -123,7 +123,9 @@ export function record(given: readonly LogFile[]): Recording {
   }
   const servers = nameServers(logs);
   for (const [position, { items }] of logs.entries()) {
-    for (const item of items) item.server = servers[position]!;
+    // Containers share process ids. If one id started on several ports, any of those servers may have written a line.
+    const ports = new Set(items.flatMap(({ text }) => PORT.exec(text)?.[1] ?? []));
+    for (const item of items) item.server = ports.size > 1 ? UNKNOWN_WRITER : servers[position]!;
   }
 
   const total = unknown.length + all.length;

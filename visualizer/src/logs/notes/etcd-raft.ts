@@ -132,7 +132,7 @@ export const ETCD_RAFT = {
   // line for fast requests.
   slowRequests: {
     match:
-      /request (?:.* )?took too long|entries took too long|^waiting for ReadIndex response took too long|^request stats time spent=[\dm.]*\ds/,
+      /request took too long|request .* took too long \(|entries took too long|^waiting for ReadIndex response took too long|^request stats time spent=[\dm.]*\ds/,
     severity: "symptom",
     title: ["A request was slow", "请求很慢"],
     meaning: [
