@@ -130,7 +130,7 @@ test("pictures show what their sentences state", async () => {
     [
       "revision/e04-five-consumers",
       [/still believes/, ({ shown }) => /c2\s+has the lock[^]*c4\s+paused\s+thinks it has the lock/.test(shown)],
-      [/must refuse/, ({ shown }) => /c4\s+write refused/.test(shown)],
+      [/must refuse/, ({ shown }) => /c4\s+write refused\s+c5/.test(shown)],
     ],
   ]) {
     const steps = await walk(page, name);

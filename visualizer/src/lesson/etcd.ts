@@ -89,6 +89,7 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
     const fault = doing === "dead" ? t.dead : doing.startsWith("asleep") ? t.asleep : undefined;
     const isRefused = subject !== undefined && run.ask(`txn c${client}`) === "no";
     const hasKey = places.some(({ createRevision }) => String(createRevision) === token);
+    const hasPlace = places.some(({ owner }) => owner === client);
     const [holds, leads] = hasKey ? [t.holds, t.leads] : [t.thinksItHolds, t.thinksItLeads];
     const belief = token
       ? isElection
@@ -100,7 +101,7 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
           : t.idle
         : revision.doing!(doing.replace(/^asleep,? ?/, ""), language);
     return html`<li class="${hasKey ? "holder" : ""} ${fault ? "down" : ""} ${pointer(client)}" data-id="c${client}"><h3>c${client}</h3>
-      <p class="fault">${fault ?? (isRefused ? t.refused : nothing)}</p><p>${doing === "dead" ? nothing : belief}</p><small>${hasQueue ? (token && !subject ? t.token(token) : nothing) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
+      <p class="fault">${fault ?? (isRefused ? t.refused : nothing)}</p><p>${doing === "dead" || (isRefused && !hasPlace) ? nothing : belief}</p><small>${hasQueue ? (token && !subject ? t.token(token) : nothing) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
   };
   const work = store?.keys.find(({ key }) => key === "work");
   return html`<h2>${subject ? t.cast : t.workers}</h2><ul class="boxes workers">${workers.map(drawWorker)}</ul>
