@@ -231,11 +231,7 @@ THIRD_SET = [
         "coredis_subscriber.py",
         "coredis==4.10.3",
         "coredis==4.11.1",
-        other_bugs={
-            "full-restart": "if the nodes answer slowly, the timeout of `get_message` cancels the new subscription",
-            "half-open": "the subscriber sends no pings, and each `get_message` restarts `stream_timeout`",
-            "master-silent": "after a timeout, the client may raise `InvalidStateError`, and not recover",
-        },
+        other_bugs={"master-silent": "after a timeout, the client may raise `InvalidStateError`, and not recover"},
     ),
     Pair(
         "https://github.com/redis/node-redis/pull/3395",

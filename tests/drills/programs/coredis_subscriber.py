@@ -24,7 +24,8 @@ async def main():
     loop.run_in_executor(None, run, publish)
     while True:
         try:
-            if message := await subscriber.get_message(timeout=1):
+            # A timeout here would cancel a slow reconnection, after which coredis never subscribes again.
+            if message := await subscriber.get_message():
                 inbox.add(message["data"])
         except Exception:
             await asyncio.sleep(0.2)
