@@ -1,5 +1,6 @@
 """`quorate.blocking.Etcd` at a real etcd. It runs the asyncio client, so this covers that one's options too."""
 
+import asyncio
 import inspect
 import os
 import pickle
@@ -125,6 +126,26 @@ def test_a_closed_or_dropped_client_ends_its_thread(url):
         with fails_with("closed"):
             call()
     eventually("the threads end", lambda: all(thread.name != "quorate-etcd" for thread in threading.enumerate()))
+
+
+@pytest.mark.parametrize("last_step", [lambda etcd: etcd.get("k"), lambda _: None], ids=["fails", "ends"])
+def test_a_locks_block_reports_that_another_thread_is_closing_the_client(etcd, monkeypatch, last_step):
+    is_ending, may_end = threading.Event(), threading.Event()
+
+    async def end_slowly(*_):
+        is_ending.set()
+        while not may_end.is_set():
+            await asyncio.sleep(0.01)
+
+    monkeypatch.setattr(asyncio.BaseEventLoop, "shutdown_default_executor", end_slowly)
+    with ThreadPoolExecutor() as pool:
+        try:
+            with fails_with("closed"), etcd.lock("lock"):
+                pool.submit(etcd.close)
+                assert is_ending.wait(30)
+                last_step(etcd)
+        finally:
+            may_end.set()
 
 
 def test_a_forked_child_has_its_own_connections_and_leaves_the_lock(url):

@@ -35,7 +35,8 @@ class LoopThread:
         self._stop = weakref.finalize(self, _post, self._pid, self._loop, stopping.set)
         self._stop.atexit = False
         self._ident: list[int] = []
-        arguments = self._loop, stopping, close, self._ident
+        self._closed = asyncio.Event()
+        arguments = self._loop, stopping, close, self._closed, self._ident
         threading.Thread(target=_serve, args=arguments, name="quorate-etcd", daemon=True).start()
 
     def run(self, work: Callable[[], Awaitable[_Result]]) -> _Result:
@@ -43,7 +44,7 @@ class LoopThread:
         if self._is_current():
             cause = "a finalizer or a log handler has called the etcd client on its own thread, which cannot wait for itself"
             raise RevisionError(cause, "invalid_argument")
-        call = _Call(work)
+        call = _Call(work, self._closed)
         try:
             self.post(call.start)
             while self._is_running() and not call.done.acquire(timeout=_POLL_SECONDS):
@@ -81,7 +82,7 @@ class LoopThread:
         except BaseException as error:
             # A garbage collection may run on any thread, including the loop's.
             if isinstance(error, GeneratorExit) or self._is_current():
-                self.post(lambda: asyncio.ensure_future(abandon()))
+                self.post(_Call(abandon, self._closed).start)
             else:
                 with suppress(RevisionError):
                     self.run(abandon)
@@ -102,8 +103,8 @@ class LoopThread:
 class _Call(Generic[_Result]):
     """Only the loop's thread holds the task. Freeing one runs a callback that would swallow a signal handler's exception."""
 
-    def __init__(self, work: Callable[[], Awaitable[_Result]]) -> None:
-        self._work = work
+    def __init__(self, work: Callable[[], Awaitable[_Result]], closed: asyncio.Event) -> None:
+        self._work, self._closed = work, closed
         self.task: asyncio.Task[None] | None = None
         self.results: list[_Result] = []
         self.errors: list[Exception] = []
@@ -111,6 +112,10 @@ class _Call(Generic[_Result]):
         self.done.acquire()
 
     def start(self) -> None:
+        # The loop runs on to finalize async generators, after which a lock's block can no longer be left.
+        if self._closed.is_set():
+            self.done.release()
+            return
         self.task = asyncio.create_task(self._perform())
         self.task.add_done_callback(self._finish)
 
@@ -154,13 +159,18 @@ def _selector() -> selectors.BaseSelector:
 
 
 def _serve(
-    loop: asyncio.AbstractEventLoop, stopping: asyncio.Event, close: Callable[[], Awaitable[None]], ident: list[int]
+    loop: asyncio.AbstractEventLoop,
+    stopping: asyncio.Event,
+    close: Callable[[], Awaitable[None]],
+    closed: asyncio.Event,
+    ident: list[int],
 ) -> None:
     ident.append(threading.get_ident())
 
     async def main() -> None:
         await stopping.wait()
         await close()
+        closed.set()
         # The calls that this has failed must get their own errors, such as an unknown outcome.
         await asyncio.sleep(0)
 
