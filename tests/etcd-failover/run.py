@@ -125,12 +125,6 @@ def remaining_jobs(members):
     return json.loads(members.control("get", "--prefix", "app/jobs/", "--limit=1", "-w", "json")).get("count", 0)
 
 
-def wait_for_last_job(members, consumers):
-    """Each hundred jobs count as progress."""
-    for goal in reversed(range(0, remaining_jobs(members), 100)):
-        wait_until(f"{goal} jobs were left", consumers, lambda goal=goal: remaining_jobs(members) <= goal)
-
-
 def read_history(members):
     """Returns every put below `app/`, as etcdctl reports it."""
     members.control("put", "app/end", "x")
@@ -198,7 +192,7 @@ def run(commands, folder, options):
         if deployment.is_restored:
             restore(members, consumers, jobs)
         faults = inject_faults(deployment, members, balancer, consumers, jobs, options.jobs, random.Random(options.seed))
-        wait_for_last_job(members, consumers)
+        wait_until("all jobs were done", consumers, lambda: remaining_jobs(members) == 0)
         # The first line stops a consumer's writes. The end of its input closes its client.
         for consumer in consumers:
             print(file=consumer.process.stdin, flush=True)
