@@ -42,7 +42,10 @@ class Etcd:
         self._threads: dict[int, LoopThread] = {}
 
     def namespace(self, prefix: str | bytes) -> Etcd:
-        """Returns a view of this client whose keys, locks and elections all lie under `prefix`. It shares the connections."""
+        """Returns a view of this client whose keys, locks and elections all lie under `prefix`.
+
+        The view shares the connections, so closing it closes this client. `call` is not affected by the prefix.
+        """
         view = copy.copy(self)
         view._etcd, view._threads = self._etcd.namespace(prefix), self._threads
         return view
@@ -133,8 +136,9 @@ class Etcd:
     def lock(self, name: Data, *, ttl: int = DEFAULT_TTL_S) -> Iterator[Lock]:
         """Acquires a `Lock`, and holds it until the ``with`` block ends. It is not reentrant.
 
-        If this process dies, it is released after `ttl` seconds. If the lock was lost during the block, `RevisionError` (code
-        ``session_expired``) is raised at its end.
+        If this process dies, it is released after `ttl` seconds. The end of the block raises `RevisionError` (code
+        ``session_expired``) if `is_held` has turned false. If someone else revokes the lease or deletes the key, that can go
+        unnoticed for a third of `ttl`, so fence your writes with `Lock.condition` or `Lock.token`.
         """
         with self._thread().enter(self._etcd.lock(name, ttl=ttl)) as held:
             yield Lock(held, self._thread())

@@ -182,7 +182,8 @@ class Etcd:
     async def lease(self, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[Lease]:
         """Grants a `Lease` of `ttl` seconds, keeps it alive, and revokes it when the ``async with`` block ends.
 
-        If the lease was lost during the block, a `RevisionError` (code ``session_expired``) is raised at its end.
+        If `Lease.is_held` has turned false by then, a `RevisionError` (code ``session_expired``) is raised. A revocation by
+        someone else can go unnoticed for a third of `ttl`.
         """
         session = Session(ttl)
         session.start(now=now_ms())
@@ -194,8 +195,10 @@ class Etcd:
         """Acquires a `Lock`, and holds it until the ``async with`` block ends. It is compatible with ``etcdctl lock``.
 
         The lock uses all keys below ``name/``. If this process dies, it is released after `ttl` seconds. The wait has no
-        deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease. If the lock was
-        lost during the block, that error is raised at its end.
+        deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease.
+
+        The end of the block raises that error too, if `Lock.is_held` has turned false. If someone else revokes the lease or
+        deletes the key, that can go unnoticed for a third of `ttl`, so fence your writes with `Lock.condition` or `Lock.token`.
         """
         async with self._start(_queued(name, ttl)) as running:
             yield await _acquired(running)
