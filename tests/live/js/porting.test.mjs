@@ -140,16 +140,18 @@ describe("porting", { skip, timeout: 120_000 }, () => {
   });
 
   test("an attempt that is aborted after it was sent leaves no lock", async (t) => {
-    const redis = open(t, server.url);
+    // A pause of the shared server would also block the sentinel that monitors it.
+    const paused = await servers.data();
+    const redis = open(t, paused.url);
     const controller = new AbortController();
-    await server.call("CLIENT", "PAUSE", "60000", "WRITE");
+    await paused.call("CLIENT", "PAUSE", "60000", "WRITE");
     const attempt = redis.withAbortSignal(controller.signal).lock("aborted", { ttlMs: 600_000 });
     await until("the server has the command", async () =>
-      /blocked_clients:1/.test(await server.call("INFO", "clients")),
+      /blocked_clients:1/.test(await paused.call("INFO", "clients")),
     );
     controller.abort();
     await assert.rejects(attempt, { code: "aborted", mayBeDone: true });
-    await server.call("CLIENT", "UNPAUSE");
+    await paused.call("CLIENT", "UNPAUSE");
     assert.equal(await redis.exists("aborted"), 0);
   });
 });
