@@ -404,7 +404,7 @@ fn perform(step: &Step, board: &Board) -> Done {
                 // Compile at low priority: a server that gets no CPU for a second is considered down.
                 let cmd = if step.is_background {
                     cmd.nice(19)
-                } else if step.exclusive.is_some() && !step.in_real_time {
+                } else if step.exclusive.is_some() && !step.keeps_priority {
                     cmd.nice(10)
                 } else {
                     cmd
@@ -615,6 +615,15 @@ mod tests {
         let outcome = run(vec![step], Progress::Stderr);
         let niceness = outcome.output("late").and_then(|text| text.trim().parse::<u8>().ok());
         assert!(niceness >= Some(19), "{niceness:?}");
+    }
+
+    #[test]
+    fn an_exclusive_step_can_keep_its_priority() {
+        let print = |name| Step::build(Language::C, name).run(cmd("sh -c").arg("ps -o nice= -p $$"));
+        let steps = vec![print("plain"), print("sweeps").exclusive("target").keeping_priority()];
+        let outcome = run(steps, Progress::Stderr);
+        assert!(outcome.output("plain").is_some());
+        assert_eq!(outcome.output("sweeps"), outcome.output("plain"));
     }
 
     #[test]

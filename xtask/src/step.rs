@@ -44,8 +44,10 @@ pub(crate) struct Step {
     /// Optional tools. If one is missing, the tests that need it report themselves as skipped.
     pub(crate) uses: Vec<Tool>,
     /// A resource that only one step may use at a time, such as a target folder, where a second cargo would block on
-    /// the lock. Such steps usually compile, so they run at low priority unless they are real-time.
+    /// the lock. Such steps usually compile, so they run at low priority unless they keep theirs.
     pub(crate) exclusive: Option<&'static str>,
+    /// Whether it has the normal priority even if it is exclusive.
+    pub(crate) keeps_priority: bool,
     /// Whether it mostly waits for servers or a browser. Such steps have lanes of their own.
     pub(crate) in_real_time: bool,
     /// Whether `cargo xtask interop` runs it, and `cargo xtask test` only by its name.
@@ -78,6 +80,7 @@ impl Step {
             needs: Vec::new(),
             uses: Vec::new(),
             exclusive: None,
+            keeps_priority: false,
             in_real_time: false,
             is_interop: false,
             is_sampled: false,
@@ -131,6 +134,11 @@ impl Step {
 
     pub(crate) fn in_real_time(mut self) -> Self {
         self.in_real_time = true;
+        self.keeping_priority()
+    }
+
+    pub(crate) fn keeping_priority(mut self) -> Self {
+        self.keeps_priority = true;
         self
     }
 

@@ -65,12 +65,24 @@ pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
 }
 
 fn interop_steps() -> Vec<Step> {
+    const PROGRAMS: &str = "rust test programs";
     let is_wanted = |step: &Step| step.is_interop || step.is_sampled;
     let in_full = |step: Step| match is_wanted(&step) {
         true => step.env("QUORATE_FULL", "1"),
         false => step,
     };
-    plan::select(steps().into_iter().map(in_full).collect(), is_wanted)
+    // Full sweeps compute for minutes, so at a low priority they would starve until their timeout. Their programs are
+    // compiled first, at that priority.
+    let prioritize = |step: Step| match (step.is_sampled, step.language) {
+        (true, Language::Rust) => step.after(&[PROGRAMS]).keeping_priority(),
+        (true, _) => step.keeping_priority(),
+        (false, _) => step,
+    };
+    let programs = Step::build(Language::Rust, PROGRAMS)
+        .exclusive("target")
+        .run(test_build("test --no-run"));
+    let steps = steps().into_iter().map(in_full).map(prioritize);
+    plan::select(std::iter::once(programs).chain(steps).collect(), is_wanted)
 }
 
 fn sentinel_suite(source: &str) -> Vec<Step> {
