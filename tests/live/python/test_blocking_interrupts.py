@@ -14,7 +14,7 @@ import sys
 import threading
 
 import pytest
-from drivers import in_child, in_thread, info, private_server
+from drivers import HANG_SECONDS, in_child, in_thread, info, private_server
 from quorate import blocking
 from quorate.client import ClientError
 from quorate.resp import ReplyError
@@ -42,8 +42,12 @@ def at_each_bytecode(operation, handler):
     Yields what each run raised, or `None`.
     """
     used = set()
+    report_hang = signal.getsignal(signal.SIGALRM).__code__
 
     def trace(frame, event, argument):
+        # An interrupt in that function would hide the hang.
+        if frame.f_code is report_hang:
+            fired.append(None)
         if fired or frame.f_code.co_filename == __file__:
             return None
         frame.f_trace_opcodes = True
@@ -57,6 +61,8 @@ def at_each_bytecode(operation, handler):
     gc.disable()
     try:
         while True:
+            # There are thousands of runs, and a test that gets to the next one has not hung.
+            signal.alarm(HANG_SECONDS)
             fired, raised = [], None
             sys._getframe().f_trace_opcodes = True
             sys.settrace(trace)
