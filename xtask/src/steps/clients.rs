@@ -21,6 +21,8 @@ pub(crate) fn steps() -> Vec<Step> {
             .after(&[PYTHON_WHEEL])
             .interop()
     };
+    // Each has enough workers to fill two cores. Together they would starve the tests that run in real time.
+    let drills = |name| step(name).exclusive("drills").keeping_priority();
     let server = absolute(&format!("{KUBERNETES}/bin/kube-apiserver"));
     vec![
         npm_tools(NPM_ETCD3, "benches/js").interop(),
@@ -39,7 +41,7 @@ pub(crate) fn steps() -> Vec<Step> {
         step("bounded memory")
             .live()
             .run(pytest("tests/third-party/test_bounded_memory.py")),
-        step("drills")
+        drills("drills")
             .after(&[NODE_PACKAGE, C_LIBRARY, "rust live tests"])
             .needs(&[Tool::Node])
             .run(
@@ -50,14 +52,14 @@ pub(crate) fn steps() -> Vec<Step> {
                         absolute(&format!("{}/drill-tokio", Purpose::Trial.built())),
                     ),
             ),
-        step("drills in disguise")
+        drills("drills in disguise")
             .needs(&[Tool::Node])
             .run(pytest("tests/drills/test_disguises.py -n 7 -rP")),
         debian_packages(GO_REDIS, GO_REDIS_FOLDER, GO_REDIS_PACKAGES)
             .interop()
             .needs(&[Tool::Micromamba])
             .run(conda_install("go-nocgo=1.26.3", &format!("{GO_REDIS_FOLDER}/go"))),
-        step("drills of services")
+        drills("drills of services")
             .after(&[GO_REDIS])
             .needs(&[Tool::Node])
             .run(
