@@ -53,7 +53,8 @@ test("withDrill fails without subtests too", async () => {
     "managed",
     async ({ url }) => {
       const redis = require("quorate/node").connect(url);
-      for (let count = 0; count < 5; count++) await Promise.all([redis.set("key", count), sleep(10)]);
+      // The failover can cut a write off.
+      for (let count = 0; count < 5; count++) await Promise.allSettled([redis.set("key", count), sleep(10)]);
       redis.close();
       if (++runs > 1) throw new Error("the scenario's error");
     },
