@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import gc
 import itertools
@@ -14,7 +15,7 @@ import sys
 import threading
 
 import pytest
-from drivers import HANG_SECONDS, in_child, in_thread, info, private_server
+from drivers import in_child, in_thread, info, private_server
 from quorate import blocking
 from quorate.client import ClientError
 from quorate.resp import ReplyError
@@ -41,7 +42,8 @@ def at_each_bytecode(operation, handler):
 
     Yields what each run raised, or `None`.
     """
-    used = set()
+    # The offsets by the `id` of their code, which is slow to hash.
+    used = collections.defaultdict(set)
     report_hang = signal.getsignal(signal.SIGALRM).__code__
 
     def trace(frame, event, argument):
@@ -50,19 +52,22 @@ def at_each_bytecode(operation, handler):
             fired.append(None)
         if fired or frame.f_code.co_filename == __file__:
             return None
-        frame.f_trace_opcodes = True
-        if event == "opcode" and (point := (frame.f_code, frame.f_lasti)) not in used:
-            used.add(point)
-            fired.append(point)
-            handler()
-        return trace
+        frame.f_trace_lines, frame.f_trace_opcodes = False, True
+        offsets = used[id(frame.f_code)]
+
+        def step(frame, event, argument):
+            if frame.f_lasti not in offsets and event == "opcode" and not fired:
+                offsets.add(frame.f_lasti)
+                fired.append(frame.f_lasti)
+                handler()
+            return step
+
+        return step
 
     # Python discards exceptions of finalizers, and those of other tests' garbage could run at any point.
     gc.disable()
     try:
         while True:
-            # There are thousands of runs, and a test that gets to the next one has not hung.
-            signal.alarm(HANG_SECONDS)
             fired, raised = [], None
             sys._getframe().f_trace_opcodes = True
             sys.settrace(trace)
@@ -76,7 +81,7 @@ def at_each_bytecode(operation, handler):
                 sys.settrace(None)
             if not fired:
                 assert raised is None
-                assert len(used) > 100
+                assert sum(map(len, used.values())) > 100
                 return
             yield raised
     finally:
