@@ -9,7 +9,7 @@ import time
 
 from quorate import Error, blocking
 from quorate.cluster import tag_for_slot
-from quorate.cluster.operation import Close, Connect, Done, Failed, Operation, Send
+from quorate.cluster.operation import Close, Connect, Done, Failed, Operation, Progress, Send
 from quorate.resp import ReplyError
 
 
@@ -21,8 +21,8 @@ def now():
     return time.monotonic_ns() // 1_000_000
 
 
-def drive(seeds, goal, before_send, **options):
-    """Calls `before_send` with each pipeline's bytes. Returns the report."""
+def drive(seeds, goal, before_send=None, progress=None, **options):
+    """Calls `before_send` with each pipeline's bytes, and `progress` before any later output. Returns the report."""
     operation, sockets = Operation(seeds, goal, now(), **options), {}
     with contextlib.ExitStack() as stack:
         while True:
@@ -33,10 +33,13 @@ def drive(seeds, goal, before_send, **options):
                             sockets[link] = stack.enter_context(socket.socket())
                             sockets[link].connect(node)
                         case Send(link, data):
-                            before_send(data)
+                            if before_send:
+                                before_send(data)
                             sockets[link].sendall(data)
                         case Close(link):
                             sockets.pop(link).close()
+                        case Progress() if progress:
+                            progress(output)
                         case Done(report):
                             return report
                         case Failed(error):

@@ -192,7 +192,8 @@ def test_finishing_an_open_slot_announces_evictions(group, count, size, is_fix):
     assert run(source.address, goal, dry_run=True).problems == []
     leave_free(target, "allkeys-lru", count * size // 2)
     [warning] = run(source.address, goal, dry_run=True).problems
-    report = run(source.address, goal, progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")))
+    # `run` would go on moving keys while `progress` asks the server.
+    report = drive(source.address, goal, progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")))
     assert ("will evict" in warning, evicted[warning], report.problems[0]) == (True, 0, warning)
     assert "keys during the move" in report.problems[1]
 

@@ -46,6 +46,7 @@ def run(
     - `seeds`: one or more addresses, or a URL with addresses and a login.
     - `tls`: a context, or true for the system's certificates. `tls_name` is then the name to verify on all nodes.
     - `progress`: a function that gets each `Progress`, or whether to show a bar. A terminal gets one by default.
+      The operation does not wait for that function.
     - `stop`: setting this event ends the operation once no slot is half moved. So does Ctrl-C, or an
       exception from `progress`; a second one ends it at once.
 
