@@ -21,7 +21,7 @@ pub(crate) fn steps() -> Vec<Step> {
             .after(&[PYTHON_WHEEL])
             .interop()
     };
-    // Each has enough workers to fill two cores. Together they would starve the tests that run in real time.
+    // Together, the workers of these two steps would starve the tests that run in real time.
     let drills = |name| step(name).exclusive("drills").keeping_priority();
     let server = absolute(&format!("{KUBERNETES}/bin/kube-apiserver"));
     vec![
@@ -59,7 +59,7 @@ pub(crate) fn steps() -> Vec<Step> {
             .interop()
             .needs(&[Tool::Micromamba])
             .run(conda_install("go-nocgo=1.26.3", &format!("{GO_REDIS_FOLDER}/go"))),
-        drills("drills of services")
+        step("drills of services")
             .after(&[GO_REDIS])
             .needs(&[Tool::Node])
             .run(
