@@ -465,9 +465,11 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
         let step = Step::new(Language::Python, name, Count::Pytest)
             .after(&[SERVERS, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
             .live_on(folder);
-        let tests = pytest("tests/live/python -k").arg("not etcd and not revision and not raft");
+        let tests = pytest(&format!("tests/live/python --ignore {INTERRUPTS}"));
+        let tests = tests.arg("-k").arg("not etcd and not revision and not raft");
         step.interop().run(Purpose::Trial.with_dist_env(tests))
     };
+    let interrupts = |name, folder| interrupts(name).after(&[SERVERS]).finding_server_in(folder).interop();
     let plans = |name| {
         let step = Step::new(Language::Python, name, Count::Pytest).after(&[SERVERS, PYTHON_WHEEL]);
         // Beside the other steps on two slow cores, it needs nearly the default limit.
@@ -491,6 +493,8 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
         c("c live, Valkey 9", VALKEY_9),
         python("python live, Redis 8", REDIS_8),
         python("python live, Valkey 9", VALKEY_9),
+        interrupts("python interrupts, Redis 8", REDIS_8),
+        interrupts("python interrupts, Valkey 9", VALKEY_9),
         node("node live, Redis 8", REDIS_8),
         node("node live, Valkey 9", VALKEY_9),
     ]
@@ -521,6 +525,18 @@ fn on_etcd_3_5() -> Vec<Step> {
     ]
 }
 
+const INTERRUPTS: &str = "tests/live/python/test_blocking_interrupts.py";
+
+/// Returns a step for the tests that interrupt each bytecode. Beside the other steps they take ten times as long, and
+/// would be taken for hung.
+fn interrupts(name: &'static str) -> Step {
+    Step::new(Language::Python, name, Count::Pytest)
+        .after(&[PYTHON_WHEEL])
+        .live()
+        .last()
+        .run(pytest(INTERRUPTS))
+}
+
 fn python(purpose: Purpose) -> Vec<Step> {
     const LISTENERS: &str = "tests/python/test_listeners.py";
     const LEAKS: &str = "tests/python/test_leaks.py";
@@ -538,7 +554,10 @@ fn python(purpose: Purpose) -> Vec<Step> {
             .after(&[NODE_PACKAGE, C_LIBRARY])
             .live()
             .uses(&[Tool::Etcd, Tool::Twemproxy])
-            .run(purpose.with_dist_env(pytest(&format!("-n {workers} --dist loadgroup tests/live/python")))),
+            .run(purpose.with_dist_env(pytest(&format!(
+                "-n {workers} --dist loadgroup tests/live/python --ignore {INTERRUPTS}"
+            )))),
+        interrupts("python interrupts").sampled(),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(
             "{python} -m mypy --strict examples/client examples/demo examples/raft examples/raft-counter examples/raft-kv examples/trace"
