@@ -23,15 +23,8 @@ pub struct RawClient {
 /// Creates a client from the URL in the inbox. `tls` and `sentinel_tls` enable TLS regardless of the scheme. `seed`
 /// should be random.
 #[wasm_bindgen]
-pub fn client_of(
-    len: usize,
-    tls: bool,
-    sentinel_tls: bool,
-    has_provider: bool,
-    explains_timeouts: bool,
-    seed: f64,
-) -> Option<RawClient> {
-    let mut config = exchange::read(len, |url| Config::from_url(&String::from_utf8_lossy(url)))
+pub fn client_of(len: usize, tls: bool, sentinel_tls: bool, has_provider: bool, seed: f64) -> Option<RawClient> {
+    let config = exchange::read(len, |url| Config::from_url(&String::from_utf8_lossy(url)))
         .and_then(|config| config.with_tls(tls, sentinel_tls))
         .and_then(|config| match has_provider {
             true => config.with_credential_provider(),
@@ -39,7 +32,6 @@ pub fn client_of(
         })
         .map_err(|refused| error::report_plain(refused.code(), &refused))
         .ok()?;
-    config.explains_timeouts = explains_timeouts;
     Some(RawClient {
         client: Client::with_seed(config, seed as u64),
     })

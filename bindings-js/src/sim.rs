@@ -79,13 +79,13 @@ impl RawWorld {
     /// Writes the report to the outbox.
     pub fn run(&mut self) {
         let report = self.world.run();
-        write_json(&(&report, report.to_string(), self.world.rules_notice()));
+        write_json(&(&report, report.to_string()));
     }
 
     /// Writes the report to the outbox.
     pub fn report(&self) {
         let report = self.world.report();
-        write_json(&(&report, report.to_string(), self.world.rules_notice()));
+        write_json(&(&report, report.to_string()));
     }
 
     /// Returns 0 if the script has no more lines.

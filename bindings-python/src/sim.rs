@@ -72,7 +72,7 @@ impl World {
     fn run(&self, py: Python<'_>) -> PyResult<Report> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
-        Ok(py.detach(|| Report::new(world.run(), world)))
+        Ok(py.detach(|| Report(world.run())))
     }
 
     /// Runs the next line of the world's script and returns its number, or `None` at the end.
@@ -87,7 +87,7 @@ impl World {
     /// Returns the report for the script's lines that have run so far.
     fn report(&self, py: Python<'_>) -> PyResult<Report> {
         let world = self.0.lock(py)?;
-        Ok(Report::new(world.report(), &world))
+        Ok(Report(world.report()))
     }
 
     /// Processes the next event. Returns whether there was one.
@@ -529,14 +529,7 @@ typed_objects! {
     Violations: list_of!("Violation"),
 }
 
-/// A report and its notice.
-struct Report(quorate_simulator::Report, Option<String>);
-
-impl Report {
-    fn new(report: quorate_simulator::Report, world: &quorate_simulator::World) -> Self {
-        Self(report, world.rules_notice())
-    }
-}
+struct Report(quorate_simulator::Report);
 
 impl<'py> IntoPyObject<'py> for Report {
     type Target = PyAny;
@@ -569,7 +562,7 @@ impl<'py> IntoPyObject<'py> for Report {
             self.0.at,
             self.0.events,
             self.0.to_string(),
-            self.1,
+            &self.0.notice,
         ))
     }
 }

@@ -39,7 +39,7 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
             "expectations": report.expectations,
             "timeline": timeline(&world),
             "findings": world.findings(),
-            "rules": world.rules(),
+            "notice": report.notice,
             "at": report.at,
             "hash": format!("{:016x}", report.hash),
         });
@@ -55,9 +55,6 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
             .any(|done| matches!(done.action, Action::Guest(..)))
         {
             world.guest_report().lines().for_each(crate::print);
-        }
-        if let Some(notice) = world.rules_notice() {
-            crate::print(&notice);
         }
         crate::print(&report.to_string());
     }

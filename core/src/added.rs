@@ -40,6 +40,27 @@ impl<T, const SINCE: usize> DerefMut for Added<T, SINCE> {
     }
 }
 
+/// The place of a switch that stored states have. It is read and dropped, and written as off.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(from = "bool", into = "bool")
+)]
+pub(crate) struct Discarded;
+
+impl From<bool> for Discarded {
+    fn from(_: bool) -> Self {
+        Self
+    }
+}
+
+impl From<Discarded> for bool {
+    fn from(_: Discarded) -> Self {
+        false
+    }
+}
+
 /// A field that is saved, but left out of the state hash: ordinary runs change it, and recorded runs have hashes
 /// without it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

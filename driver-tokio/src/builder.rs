@@ -10,8 +10,7 @@ use crate::credentials::{Credentials, Provider};
 use crate::link::Tls;
 use crate::{Error, Owner, Redis};
 
-/// Creates a client with TLS settings, a credential provider or telemetry. Unlike with [`connect`](crate::connect), its timeouts
-/// say what the client saw meanwhile, as the `cause` of [`Error::Unreachable`].
+/// Creates a client with TLS settings, a credential provider or telemetry.
 #[derive(Clone)]
 #[must_use]
 pub struct Builder {
@@ -33,8 +32,7 @@ impl fmt::Debug for Builder {
 
 impl Builder {
     /// Starts from the given settings.
-    pub fn new(mut config: Config) -> Self {
-        config.explains_timeouts = true;
+    pub fn new(config: Config) -> Self {
         Self {
             config,
             tls: None,

@@ -41,12 +41,11 @@ impl Error {
 
     /// Converts a request's failure.
     pub(crate) fn from_client(error: client::Error) -> Self {
-        let has_moved = error.is_slot_move();
         let client::Error::WithCause { error, cause } = error else {
             return Self::Client(error);
         };
-        // A split command's error lists its failed parts itself. A session whose slot has moved has reached its server.
-        match has_moved || matches!(*error, client::Error::Cluster(RouteError::Merge(_))) {
+        // A split command's error lists its failed parts itself.
+        match matches!(*error, client::Error::Cluster(RouteError::Merge(_))) {
             true => Self::Client(*error),
             false => Self::Unreachable { error: *error, cause },
         }

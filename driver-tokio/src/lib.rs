@@ -76,11 +76,6 @@ pub use telemetry::Telemetry;
 #[cfg(feature = "tls")]
 pub use tokio_rustls::rustls;
 
-/// Creates a client like [`Redis::connect`], whose timeouts do not say what it saw meanwhile.
-pub fn connect(url: &str) -> Result<Redis, Error> {
-    Ok(Redis::new(Config::from_url(url)?.with_tls(false, false)?))
-}
-
 /// An asynchronous Redis client, created by [`Redis::connect`] or a [`Builder`]. Clones share its connections, which
 /// close when the last clone is dropped.
 #[derive(Clone, Debug)]
@@ -122,27 +117,6 @@ impl Redis {
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     pub fn connect(url: &str) -> Result<Self, Error> {
         Builder::from_url(url)?.build()
-    }
-
-    /// Creates a client with the given settings. One from [`Builder`] also explains its timeouts.
-    ///
-    /// # Panics
-    /// Outside of a tokio runtime, as [`tokio::spawn`] does.
-    pub fn new(config: Config) -> Self {
-        let tls = Tls::default();
-        Self(Arc::new(Owner::spawn_driver(config, tls.clone(), tls, None)))
-    }
-
-    /// Creates a client that uses TLS with the given rustls settings, regardless of [`Config::tls`]. One from
-    /// [`Builder`] also explains its timeouts.
-    ///
-    /// # Panics
-    /// Outside of a tokio runtime, as [`tokio::spawn`] does.
-    #[cfg(feature = "tls")]
-    pub fn with_tls(mut config: Config, tls: Arc<rustls::ClientConfig>) -> Self {
-        config.tls = true;
-        let tls = Tls::from(tls);
-        Self(Arc::new(Owner::spawn_driver(config, tls.clone(), tls, None)))
     }
 
     /// Sends a command, given as its name and arguments, and returns the reply. Dropping the future cancels the

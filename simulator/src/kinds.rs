@@ -1,13 +1,13 @@
 //! The kinds of world. Each kind has a folder such as `raft`, and a variant in each enum of this file.
 //!
-//! Released enums such as [`Setup`], [`Deed`] and [`StateView`] have to name every kind, and shared code holds them. So
+//! Enums such as [`Setup`], [`Deed`] and [`StateView`] have to name every kind, and shared code holds them. So
 //! this is the one file that imports all kinds and that the folders below them may import.
 //!
 //! Most of a kind's code is reachable only through its [`Scene`]. Without the feature `all-kinds`, only Raft's scene is
 //! constructed, so the linker drops the others and their machines.
 
 use alloc::boxed::Box;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -15,14 +15,12 @@ use crate::base::config::Config;
 use crate::base::error::Error;
 use crate::base::message_kind::MessageKind;
 use crate::base::network::Address;
-use crate::base::rules;
-use crate::base::rules::RULES_VERSION;
-use crate::base::time::Time;
+use crate::base::time::{Time, parse_time};
 use crate::cluster::action::ClusterAction;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::view::MemberView;
 use crate::etcd::action::RevisionAction;
-use crate::etcd::config::{RevisionConfig, RevisionExtras};
+use crate::etcd::config::RevisionConfig;
 use crate::etcd::view::StoreView;
 use crate::raft::action::RaftAction;
 use crate::raft::config::RaftConfig;
@@ -107,6 +105,16 @@ impl Kind {
 
     pub(crate) fn setting_names(self) -> String {
         Vec::from_iter(self.config().all().into_iter().map(|(name, _)| name)).join(", ")
+    }
+
+    /// Returns whether this is a setting that stored scripts have, and that no longer has an effect.
+    pub(crate) fn ignores_setting(self, name: &str, value: &str) -> bool {
+        match (self, name) {
+            (_, "rules") => matches!(value, "3" | "4" | "latest"),
+            (Self::Sentinel | Self::Cluster, "client") => matches!(value, "parts" | "whole"),
+            (Self::Sentinel, "check-every") => parse_time(value).is_some(),
+            _ => false,
+        }
     }
 
     /// Returns the end of the error message for an unknown kind, if that is the name of a system.
@@ -211,108 +219,11 @@ pub enum Setup {
     Cluster(ClusterConfig),
     /// An etcd cluster.
     Revision(RevisionConfig),
-    /// An etcd cluster with additional settings.
-    RevisionExtras(RevisionExtras),
-    /// A Sentinel or Cluster setup whose clients are complete Redis clients: the setting `client whole`.
-    WholeClients(Box<Setup>),
-    /// Any other setup, with drivers that delay and lose as much as their contract allows: the setting `driver worst`.
-    ///
-    /// Sentinels and cluster nodes learn of finished writes some ticks late; nodes in batches, newest first. They may
-    /// crash right after they request votes, vote or win, and nodes also during a synced write. That happens at most
-    /// three times in a run, with a restart within 20 ms. A node's crash loses all writes since the last synced one;
-    /// with `torn-writes`, any one of them may remain.
-    WorstDriver(Box<Setup>),
-    /// Any other setup, under a version of the rules before [`RULES_VERSION`]: the setting `rules`.
-    OldRules(u32, Box<Setup>),
-    /// An etcd setup whose members imitate one version: the setting `profile`.
-    Profile(Profile, Box<Setup>),
 }
-
-/// Like `of_any_kind`, but for [`Setup`], which has more variants than there are kinds.
-macro_rules! of_any_setup {
-    ($value:expr, $inner:ident => $body:expr, otherwise $otherwise:expr) => {
-        match $value {
-            Self::Raft($inner) => $body,
-            #[cfg(feature = "all-kinds")]
-            Self::Sentinel($inner) => $body,
-            #[cfg(feature = "all-kinds")]
-            Self::Cluster($inner) => $body,
-            #[cfg(feature = "all-kinds")]
-            Self::Revision($inner) => $body,
-            #[cfg(feature = "all-kinds")]
-            Self::RevisionExtras($inner) => $body,
-            #[cfg(feature = "all-kinds")]
-            Self::WholeClients($inner) | Self::Profile(_, $inner) => $body,
-            Self::WorstDriver($inner) | Self::OldRules(_, $inner) => $body,
-            #[cfg(not(feature = "all-kinds"))]
-            _ => $otherwise,
-        }
-    };
-}
-
-/// The setting that chooses the Redis clients: `parts` is a router or a discovery whose connections the simulator
-/// manages, and `whole` is a [`quorate::client::Client`].
-const CLIENT: &str = "client";
-
-/// The setting that chooses between a prompt driver and the worst one that its contract allows.
-const DRIVER: &str = "driver";
-
-/// The setting that chooses etcd's version, and its values.
-const PROFILE: &str = "profile";
-const PROFILES: [(&str, Profile); 5] = [
-    ("latest", Profile::Latest),
-    ("v3_4", Profile::V3_4),
-    ("v3_5", Profile::V3_5),
-    ("v3_6", Profile::V3_6),
-    ("v3_7", Profile::V3_7),
-];
 
 impl Setup {
     pub(crate) fn default_raft() -> Self {
         Self::Raft(RaftConfig::default())
-    }
-
-    fn has_servers(&self) -> bool {
-        matches!(self.kind(), Kind::Sentinel | Kind::Cluster)
-    }
-
-    fn set_client(&mut self, value: &str) -> Result<(), Error> {
-        let invalid = || Error::InvalidValue {
-            name: CLIENT.into(),
-            value: value.into(),
-        };
-        *self = match (value, self.clone()) {
-            ("parts", Self::WholeClients(setup)) => *setup,
-            ("parts", setup) | ("whole", setup @ Self::WholeClients(_)) => setup,
-            ("whole", setup) => Self::WholeClients(setup.into()),
-            _ => return Err(invalid()),
-        };
-        Ok(())
-    }
-
-    fn set_profile(&mut self, value: &str) -> Result<(), Error> {
-        let invalid = || Error::InvalidValue {
-            name: PROFILE.into(),
-            value: alloc::format!("{value}; expected one of {}", PROFILES.map(|(name, _)| name).join(", ")),
-        };
-        let (_, profile) = PROFILES
-            .into_iter()
-            .find(|(name, _)| *name == value)
-            .ok_or_else(invalid)?;
-        if let Self::Profile(_, setup) = self {
-            *self = *setup.clone();
-        }
-        if profile != Profile::Latest {
-            *self = Self::Profile(profile, self.clone().into());
-        }
-        Ok(())
-    }
-
-    pub(crate) fn profile(&self) -> Profile {
-        match self.inner() {
-            Self::Profile(profile, _) => *profile,
-            _ => Profile::Latest,
-        }
     }
 
     pub(crate) fn kind(&self) -> Kind {
@@ -320,128 +231,38 @@ impl Setup {
             Self::Raft(_) => Kind::Raft,
             Self::Sentinel(_) => Kind::Sentinel,
             Self::Cluster(_) => Kind::Cluster,
-            Self::Revision(_) | Self::RevisionExtras(_) => Kind::Revision,
-            Self::WholeClients(setup)
-            | Self::WorstDriver(setup)
-            | Self::OldRules(_, setup)
-            | Self::Profile(_, setup) => setup.kind(),
+            Self::Revision(_) => Kind::Revision,
+        }
+    }
+
+    /// Returns the version that the members of an etcd world imitate.
+    pub(crate) fn profile(&self) -> Profile {
+        match self {
+            Self::Revision(config) => config.profile,
+            _ => Profile::Latest,
         }
     }
 
     /// Returns the master that has a slot at the start, in a cluster.
     #[cfg(feature = "all-kinds")]
     pub(crate) fn first_owner(&self, slot: u16) -> Option<u64> {
-        match self.inner() {
+        match self {
             Self::Cluster(config) => config.first_owner(slot),
-            Self::WholeClients(setup) => setup.first_owner(slot),
             _ => None,
         }
     }
 
-    pub(crate) fn has_worst_driver(&self) -> bool {
-        match self {
-            Self::OldRules(_, setup) => setup.has_worst_driver(),
-            setup => matches!(setup, Self::WorstDriver(_)),
-        }
-    }
-
-    pub(crate) fn rules(&self) -> u32 {
-        match self {
-            Self::OldRules(version, _) => *version,
-            Self::WholeClients(setup) | Self::WorstDriver(setup) => setup.rules(),
-            _ => RULES_VERSION,
-        }
-    }
-
-    /// Returns the setup without the settings `driver` and `rules`.
-    fn inner(&self) -> &Self {
-        match self {
-            Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.inner(),
-            setup => setup,
-        }
-    }
-
-    pub(crate) fn set_worst_driver(&mut self, is_worst: bool) {
-        self.wrap(is_worst, self.rules());
-    }
-
-    pub(crate) fn set_rules(&mut self, version: u32) {
-        self.wrap(self.has_worst_driver(), version);
-    }
-
-    fn wrap(&mut self, has_worst_driver: bool, rules: u32) {
-        let mut setup = self.inner().clone();
-        if has_worst_driver {
-            setup = Self::WorstDriver(setup.into());
-        }
-        if rules != RULES_VERSION {
-            setup = Self::OldRules(rules, setup.into());
-        }
-        *self = setup;
-    }
-
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
-        if name == rules::SETTING {
-            return rules::parse(value).map(|version| self.set_rules(version));
-        }
-        if name == DRIVER {
-            let is_worst = match value {
-                "prompt" => false,
-                "worst" => true,
-                _ => {
-                    return Err(Error::InvalidValue {
-                        name: DRIVER.into(),
-                        value: value.into(),
-                    });
-                }
-            };
-            self.set_worst_driver(is_worst);
-            return Ok(());
-        }
-        if let Self::WorstDriver(setup) | Self::OldRules(_, setup) = self {
-            return setup.set(name, value);
-        }
-        if name == PROFILE && self.kind() == Kind::Revision {
-            return self.set_profile(value);
-        }
-        if name == CLIENT && self.has_servers() {
-            return self.set_client(value);
-        }
-        if let Self::Revision(config) = self
-            && RevisionExtras::NAMES.contains(&name)
-        {
-            *self = Self::RevisionExtras(config.clone().into());
-        }
-        of_any_setup!(self, config => config.set(name, value), otherwise Err(Error::UnknownSetting(name.into())))
+        of_any_kind!(self, config => config.set(name, value), otherwise Err(Error::UnknownSetting(name.into())))
     }
 
     pub(crate) fn all(&self) -> Vec<(&'static str, String)> {
-        let (setup, client) = match self.inner() {
-            Self::WholeClients(setup) => (&**setup, "whole"),
-            Self::Profile(_, setup) => (&**setup, "parts"),
-            setup => (setup, "parts"),
-        };
-        let mut all = setup.all_but_client();
-        if self.has_servers() {
-            all.push((CLIENT, client.into()));
-        }
-        if self.kind() == Kind::Revision {
-            let found = PROFILES.iter().find(|(_, profile)| *profile == self.profile());
-            all.extend(found.map(|(name, _)| (PROFILE, name.to_string())));
-        }
-        all.push((DRIVER, if self.has_worst_driver() { "worst" } else { "prompt" }.into()));
-        all.push((rules::SETTING, self.rules().to_string()));
-        all
-    }
-
-    fn all_but_client(&self) -> Vec<(&'static str, String)> {
-        of_any_setup!(self, config => config.all(), otherwise Vec::new())
+        of_any_kind!(self, config => config.all(), otherwise Vec::new())
     }
 
     pub(crate) fn validate(&self) -> Result<(), Error> {
         Kind::find(self.kind().name())?;
-        rules::parse(&self.rules().to_string())?;
-        of_any_setup!(self, config => config.validate(), otherwise Ok(()))
+        of_any_kind!(self, config => config.validate(), otherwise Ok(()))
     }
 
     /// Returns the number of machines.
@@ -451,59 +272,37 @@ impl Setup {
             Self::Sentinel(config) => config.machines(),
             Self::Cluster(config) => config.machines(),
             Self::Revision(config) => config.raft.machines(),
-            Self::RevisionExtras(extras) => extras.raft.machines(),
-            Self::WholeClients(setup)
-            | Self::WorstDriver(setup)
-            | Self::OldRules(_, setup)
-            | Self::Profile(_, setup) => setup.machines(),
         }
     }
 
     /// Returns the number of clients that act on their own, not counting those that only write and read.
     pub(crate) fn extra_clients(&self) -> u64 {
         match self {
-            Self::Revision(config) => config.consumers + config.watchers,
-            Self::RevisionExtras(extras) => extras.extra_clients(),
-            Self::WorstDriver(setup) | Self::OldRules(_, setup) | Self::Profile(_, setup) => setup.extra_clients(),
+            Self::Revision(config) => config.extra_clients(),
             _ => 0,
         }
     }
 
     pub(crate) fn break_rule(&mut self, name: &str) -> Result<(), Error> {
-        of_any_setup!(self, config => config.break_rule(name), otherwise Err(Error::UnknownRule(name.into())))
+        of_any_kind!(self, config => config.break_rule(name), otherwise Err(Error::UnknownRule(name.into())))
     }
 
     pub(crate) fn broken_rules(&self) -> Vec<&'static str> {
-        of_any_setup!(self, config => config.broken_rules(), otherwise Vec::new())
+        of_any_kind!(self, config => config.broken_rules(), otherwise Vec::new())
     }
 }
 
 /// Creates the machines and clients of a world. `config` must be valid, so that this build has its kind.
 pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
-    let setup = match config.setup.inner() {
-        Setup::Profile(_, setup) => setup,
-        setup => setup,
-    };
-    match setup {
+    match &config.setup {
         Setup::Raft(group) => Box::new(raft::Group::new(config, group)),
         #[cfg(feature = "all-kinds")]
-        Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings, false)),
+        Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings)),
         #[cfg(feature = "all-kinds")]
-        Setup::Cluster(settings) => Box::new(cluster::ClusterScene::new(config, settings, false)),
+        Setup::Cluster(settings) => Box::new(cluster::ClusterScene::new(config, settings)),
         #[cfg(feature = "all-kinds")]
-        Setup::Revision(settings) => Box::new(etcd::RevisionScene::new(config, &settings.clone().into())),
-        #[cfg(feature = "all-kinds")]
-        Setup::RevisionExtras(settings) => Box::new(etcd::RevisionScene::new(config, settings)),
-        #[cfg(feature = "all-kinds")]
-        Setup::WholeClients(setup) => match &**setup {
-            Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings, true)),
-            Setup::Cluster(settings) => Box::new(cluster::ClusterScene::new(config, settings, true)),
-            // The other kinds have no Redis clients.
-            other => scene(&Config {
-                setup: other.clone(),
-                ..config.clone()
-            }),
-        },
+        Setup::Revision(settings) => Box::new(etcd::RevisionScene::new(config, settings)),
+        #[cfg(not(feature = "all-kinds"))]
         _ => Box::new(raft::Group::new(config, &RaftConfig::default())),
     }
 }

@@ -30,14 +30,13 @@
 //!
 //! A scenario script describes a world, the actions on it and the expected results, as text. See [`World::from_script`]
 //! and, for the format, `docs/reference/scripts.md`. Its settings are those of [`Config`], [`RaftConfig`],
-//! [`SentinelConfig`], [`ClusterConfig`], [`RevisionConfig`] and [`RevisionExtras`].
+//! [`SentinelConfig`], [`ClusterConfig`] and [`RevisionConfig`].
 //!
 //! ```
 //! use quorate_simulator::World;
 //!
 //! let mut world = World::from_script(
 //!     "raft
-//!      rules 4
 //!      nodes 3
 //!      seed 7
 //!      until leader != none within 1s
@@ -71,7 +70,7 @@
 //! - `all-kinds`, on by default: worlds of Sentinel, Redis Cluster and etcd in addition to Raft.
 //! - `lua`: Lua scripts (`EVAL`) on the simulated Redis servers. It needs `std`.
 //! - `serde`: `Serialize` for [`View`], [`Event`], [`Report`], [`Violation`] and [`Operation`].
-//! - `broken-rules`: lets you disable protocol rules, to see what each protects against. No released artifact has it.
+//! - `broken-rules`: lets you disable protocol rules, to see what each protects against. No package has it.
 #![cfg_attr(
     not(feature = "broken-rules"),
     allow(clippy::needless_update, reason = "the fields for broken rules are absent")
@@ -105,12 +104,11 @@ mod serialize;
 mod storm;
 mod world;
 
-pub use base::config::Config;
+pub use base::config::{Config, Driver};
 pub use base::error::Error;
 pub use base::event::{Event, What};
 pub use base::message_kind::MessageKind;
 pub use base::network::{Address, Loss, Rule, RuleView, Selector, Slow};
-pub use base::rules::RULES_VERSION;
 pub use base::time::{MILLISECOND, SECOND, Time, parse_time, print_time};
 pub use cluster::action::{ClusterAction, Order};
 #[cfg(feature = "broken-rules")]
@@ -131,7 +129,7 @@ pub use drills::search::{FaultSearch, SearchRun, Verdict};
 pub use etcd::action::{Change, ClientAction, RevisionAction};
 #[cfg(feature = "broken-rules")]
 pub use etcd::config::BrokenRevision;
-pub use etcd::config::{RevisionConfig, RevisionExtras};
+pub use etcd::config::RevisionConfig;
 pub use etcd::view::{KeyView, LeaseView, StoreView};
 #[cfg(feature = "all-kinds")]
 pub use guests::connections::GuestOutput;

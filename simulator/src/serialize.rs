@@ -87,7 +87,7 @@ impl Serialize for Report {
             line: *line,
             hash: digits(*hash),
         });
-        let mut fields = serializer.serialize_struct("Report", 7)?;
+        let mut fields = serializer.serialize_struct("Report", 8)?;
         fields.serialize_field("ok", &self.is_ok())?;
         fields.serialize_field("failures", &self.failures)?;
         fields.serialize_field("expectations", &self.expectations)?;
@@ -95,6 +95,10 @@ impl Serialize for Report {
         fields.serialize_field("hash", &digits(self.hash))?;
         fields.serialize_field("at", &self.at)?;
         fields.serialize_field("events", &self.events)?;
+        match &self.notice {
+            Some(notice) => fields.serialize_field("notice", notice)?,
+            None => fields.skip_field("notice")?,
+        }
         fields.end()
     }
 }

@@ -73,7 +73,7 @@ fn unknown(command: &str) -> Error {
 }
 
 fn client() -> Client {
-    Client::new(Config::new(address()))
+    Client::with_seed(Config::new(address()), 0)
 }
 
 const HELLO: &[u8] = b"%1\r\n$5\r\nproto\r\n:3\r\n+OK\r\n+OK\r\n";
@@ -108,7 +108,7 @@ fn no_connection_is_opened_before_the_first_command() {
 fn the_handshake_is_one_write_and_precedes_all_commands() {
     let mut config = Config::from_url("redis://ada:s%3Acret@db/2?client_name=w").expect("a url");
     config.timeout_ms = 0;
-    let mut client = Client::new(config);
+    let mut client = Client::with_seed(config, 0);
     client.submit(&["GET", "a"], 0).expect("a command");
     drained(&mut client);
     client.connected(1, 0).expect("it was asked for");
@@ -134,7 +134,7 @@ fn the_handshake_falls_back_to_auth_and_select_if_hello_is_unsupported() {
         "NOPROTO unsupported protocol version",
         "unsupported command 'HELLO'",
     ] {
-        let mut client = Client::new(Config::from_url("redis://:pw@db/1").expect("a url"));
+        let mut client = Client::with_seed(Config::from_url("redis://:pw@db/1").expect("a url"), 0);
         client.submit(&["GET", "a"], 0).expect("a command");
         drained(&mut client);
         client.connected(1, 0).expect("it was asked for");
@@ -200,7 +200,7 @@ fn first_words(mut client: Client, hangs_up: fn(u64, &str) -> bool) -> String {
 
 #[test]
 fn a_wrong_password_fails_pending_requests_without_a_retry() {
-    let mut client = Client::new(Config::from_url("redis://:no@db").expect("a url"));
+    let mut client = Client::with_seed(Config::from_url("redis://:no@db").expect("a url"), 0);
     let request = client.submit(&["GET", "a"], 0).expect("a command");
     drained(&mut client);
     client.connected(1, 0).expect("it was asked for");
@@ -376,7 +376,7 @@ fn the_reply_to_a_cancelled_command_is_discarded() {
 fn a_timed_out_request_fails_and_its_late_reply_is_discarded() {
     let mut config = Config::new(address());
     (config.timeout_ms, config.silence_ms) = (100, 0);
-    let mut client = Client::new(config);
+    let mut client = Client::with_seed(config, 0);
     client.submit(&["PING"], 0).expect("a command");
     drained(&mut client);
     greet(&mut client, 1, 0);
@@ -714,7 +714,7 @@ fn the_first_command_succeeds_through_a_proxy_that_closes_on_hello() {
 fn a_retried_transaction_ignores_the_replies_of_its_first_attempt() {
     let mut config = Config::new(address());
     config.retry_writes = true;
-    let mut client = Client::new(config);
+    let mut client = Client::with_seed(config, 0);
     let request = client.submit_transaction(&[vec!["INCR", "a"]], 0).expect("commands");
     drained(&mut client);
     greet(&mut client, 1, 0);

@@ -129,7 +129,7 @@ impl Cluster {
 
 fn client() -> Net {
     let mut net = Net::new("redis-cluster://a:1");
-    net.client = Client::new(Config::from_url("redis-cluster://a:1").unwrap().for_driver(0));
+    net.client = Client::with_seed(Config::from_url("redis-cluster://a:1").unwrap(), 0);
     net
 }
 

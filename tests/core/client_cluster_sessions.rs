@@ -105,7 +105,7 @@ fn a_session_whose_slot_has_moved_says_so() {
         "GET bar" => Some("-MOVED 5061 b:1\r\n".into()),
         _ => cluster(address, command),
     }));
-    assert!(error.is_slot_move(), "{error}");
+    assert!(matches!(error, quorate::client::Error::SessionMoved { .. }), "{error}");
     assert_eq!(error.cause_text(), Some("slot 5061 belongs to b:1"));
 }
 

@@ -252,7 +252,7 @@ fn sentinels_have_their_own_tls_settings() {
 
 fn with_provider(url: &str) -> Net {
     let mut net = net(url);
-    net.client = Client::new(net.client.config().clone().with_credential_provider().unwrap());
+    net.client = Client::with_seed(net.client.config().clone().with_credential_provider().unwrap(), 0);
     net.shows_handshakes = true;
     net
 }
@@ -662,9 +662,8 @@ fn a_timeout_in_a_cluster_fetches_the_map() {
 fn a_timeout_names_the_provider_that_it_waited_for() {
     for was_connected in [false, true] {
         let mut net = with_provider("redis://a:1?timeout_ms=1000");
-        let mut config = net.client.config().clone();
-        config.explains_timeouts = true;
-        net.client = Client::new(config);
+        let config = net.client.config().clone();
+        net.client = Client::with_seed(config, 0);
         if was_connected {
             run(&mut net, "one", "one");
             close_all(&mut net);

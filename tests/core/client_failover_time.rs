@@ -345,9 +345,8 @@ fn a_manual_failover_is_noticed_despite_a_frozen_sentinel_or_a_refused_subscript
 #[test]
 fn explaining_a_timeout_costs_each_sentinel_one_command() {
     let mut net = net("redis-sentinel://s1,s2,s3?master=orders&timeout_ms=1000");
-    let mut config = net.client.config().clone();
-    config.explains_timeouts = true;
-    net.client = Client::new(config);
+    let config = net.client.config().clone();
+    net.client = Client::with_seed(config, 0);
     net.submit("GET a");
     net.wait(100, &mut |address, command| sentinel(address, command, "m1:1"));
     (net.shows_handshakes, net.asked) = (true, Vec::new());

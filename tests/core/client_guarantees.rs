@@ -14,7 +14,7 @@ type Ended = Vec<(u64, Result<String, Error>)>;
 
 pub(crate) fn net(url: &str) -> Net {
     let mut net = Net::new(url);
-    net.client = Client::new(Config::from_url(url).unwrap().for_driver(0));
+    net.client = Client::with_seed(Config::from_url(url).unwrap(), 0);
     net
 }
 
@@ -541,7 +541,7 @@ fn a_write_that_waits_to_be_sent_again_may_have_run() {
     config.retry_writes = true;
     for (hello, is_reachable) in [("%0\r\n", false), ("-WRONGPASS no\r\n", true)] {
         let mut net = net("redis://a:1");
-        net.client = Client::new(config.clone());
+        net.client = Client::with_seed(config.clone(), 0);
         net.submit("INCR n");
         net.settle(&mut server(|_, _| None));
         close_all(&mut net);
@@ -1039,7 +1039,7 @@ fn a_session_names_why_it_has_no_connection() {
         let error = only_error(net.settle(&mut cluster));
         assert_eq!(error.code(), "session_lost");
         assert!(error.to_string().contains("max number"), "{url}: {error}");
-        assert!(!error.is_slot_move());
+        assert!(!matches!(error, Error::SessionMoved { .. }));
     }
 }
 
@@ -1454,7 +1454,7 @@ fn the_limit_on_waiting_commands_holds_on_every_path() {
     for (index, (url, submit, argv)) in paths.into_iter().enumerate() {
         let mut config = Config::from_url(url).unwrap();
         config.max_waiting = 9_900;
-        let mut client = Client::new(config);
+        let mut client = Client::with_seed(config, 0);
         let session = client.session();
         let refused = (0..100).find_map(|count| Some((count, submit(&mut client, session, argv).err()?)));
         assert_matches!(refused, Some((10, Error::Full(_))), "path {index}: {refused:?}");

@@ -9,9 +9,8 @@ use crate::client_servers::{Net, OK, cluster, sentinel};
 
 fn observed(url: &str) -> Net {
     let mut net = Net::new(url);
-    let mut config = Config::from_url(url).unwrap().for_driver(0);
-    config.explains_timeouts = true;
-    net.client = Client::new(config);
+    let config = Config::from_url(url).unwrap();
+    net.client = Client::with_seed(config, 0);
     net.client.set_event_level(Some(Level::Debug));
     net
 }
@@ -261,7 +260,7 @@ fn in_flight_counts_every_request_until_its_outcome() {
 #[test]
 fn a_replacement_client_keeps_the_counters_but_not_the_gauges() {
     let old = connected("redis://a:1?cache_mb=1").client;
-    let mut new = Client::new(old.config().clone());
+    let mut new = Client::with_seed(old.config().clone(), 0);
     new.inherit(&old, 0);
     let stats = new.stats();
     assert_eq!((stats.replies, stats.cache_misses, stats.connections), (1, 1, 0));

@@ -157,10 +157,9 @@ proptest! {
         has_provider: bool,
         steps in prop::collection::vec((0..20_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
     ) {
-        let mut config = Config::from_url(&format!("{url}&timeout_ms=3000")).unwrap().for_driver(1);
-        config.explains_timeouts = true;
+        let config = Config::from_url(&format!("{url}&timeout_ms=3000")).unwrap();
         let mut net = Net::new(url);
-        net.client = Client::new(if has_provider { config.with_credential_provider().unwrap() } else { config });
+        net.client = Client::with_seed(if has_provider { config.with_credential_provider().unwrap() } else { config }, 1);
         net.client.set_event_level(Some(Level::Debug));
         net.shows_handshakes = true;
         let mut run = Run { net, pending: BTreeSet::new(), is_silent: false, writes: BTreeMap::new() };

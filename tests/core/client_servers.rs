@@ -43,7 +43,7 @@ pub(crate) struct Net {
 impl Net {
     pub(crate) fn new(url: &str) -> Self {
         Self {
-            client: Client::new(Config::from_url(url).expect("a URL")),
+            client: Client::with_seed(Config::from_url(url).expect("a URL"), 0),
             links: BTreeMap::new(),
             half_open: Vec::new(),
             unanswered: BTreeSet::new(),

@@ -607,13 +607,13 @@ def test_a_report_names_old_rules_and_keeps_its_text():
     ("kind", "role"), [("raft", "leader"), ("revision", "leader"), ("sentinel", "sentinel"), ("cluster", "master")]
 )
 def test_a_notebook_gets_a_picture_of_the_machines(kind, role):
-    world = World.from_script(f"{kind}\nrules latest\ncrash S2\nrun 3s\ncut 1 3\nuntil in-flight * * * > 0")
+    world = World.from_script(f"{kind}\ncrash S2\nrun 3s\ncut 1 3\nuntil in-flight * * * > 0")
     assert world.run().ok
     assert {"S1", "down", role} <= set(ElementTree.fromstring(world._repr_svg_()).itertext())
 
 
 def test_messages_have_typed_fields():
-    world = World.from_script("cluster\nrules latest\nrun 3s\nask c1 x=1\nuntil in-flight Write c1 * > 0")
+    world = World.from_script("cluster\nrun 3s\nask c1 x=1\nuntil in-flight Write c1 * > 0")
     world.run()
     assert ["SET", "x", "1"] in [flight.get("command", [])[:3] for flight in world.view()["flights"]]
     world.until("in-flight Ping S1 * > 0")

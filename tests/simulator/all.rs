@@ -24,8 +24,6 @@ mod random;
 mod revision_broken;
 #[path = "revision_unkind.rs"]
 mod revision_unkind;
-#[path = "rules.rs"]
-mod rules;
 #[path = "saved_runs.rs"]
 mod saved_runs;
 #[path = "scenarios.rs"]

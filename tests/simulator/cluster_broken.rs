@@ -39,7 +39,6 @@ fn asked_again(rule: &str) -> BTreeSet<Invariant> {
     let slow = if rule == "forget-vote" { "0s" } else { "5s" };
     script(&format!(
         "cluster
-        rules latest
         seed 26
         masters 5
         node-timeout 1s
@@ -66,7 +65,6 @@ fn asked_again(rule: &str) -> BTreeSet<Invariant> {
 fn elected_twice(seed: u64) -> BTreeSet<Invariant> {
     let text = format!(
         "cluster
-        rules latest
         seed {seed}
         masters 5
         replicas 2
@@ -105,7 +103,6 @@ fn elected_twice(seed: u64) -> BTreeSet<Invariant> {
 
 /// A replica that has long been without its master takes its place all the same.
 const STALE: &str = "cluster
-    rules latest
     seed 25
     node-timeout 500ms
     replica-validity-factor 1
@@ -121,7 +118,6 @@ const STALE: &str = "cluster
 
 /// The last to be told that a slot moved is the one that has it now: until then, two servers send clients to each other.
 const BACK_AND_FORTH: &str = "cluster
-    rules latest
     seed 24
     broken old-owner-first
     until converged == yes within 5s
@@ -158,12 +154,6 @@ fn each_invariant_check_can_fail_and_each_broken_rule_violates_one() {
     assert_eq!(seen, BTreeSet::from_iter(Kind::Cluster.invariants().iter().copied()));
 }
 
-#[test]
-fn the_whole_client_reports_its_redirect_limit() {
-    let found = script(&BACK_AND_FORTH.replace("seed 24", "seed 24\nclient whole\nclient-timeout 1s"));
-    assert!(found.contains(&Invariant::ReachesOwner));
-}
-
 /// Every sixth storm has `driver worst`.
 #[test]
 fn storms_find_a_vote_sent_before_it_was_durable() {
@@ -181,7 +171,6 @@ fn only_the_worst_disk_loses_an_unsynced_write_long_after_it_was_made() {
     for (driver, remembered) in [("prompt", "yes"), ("worst", "no")] {
         let found = script(&format!(
             "cluster
-            rules latest
             replicas 0
             torn-writes off
             driver {driver}
@@ -202,7 +191,6 @@ fn only_the_worst_disk_loses_an_unsynced_write_long_after_it_was_made() {
 fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
     let found = script(
         "cluster
-        rules latest
         torn-writes off
         driver worst
         max-redirects 8
@@ -227,7 +215,6 @@ fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
 fn a_replica_that_was_master_a_moment_ago_does_not_win_with_its_old_votes() {
     let found = script(
         "cluster
-        rules latest
         until converged == yes within 20s
         run 5s
         command 4 cluster failover
@@ -246,7 +233,7 @@ fn a_replica_that_was_master_a_moment_ago_does_not_win_with_its_old_votes() {
 
 #[test]
 fn a_move_of_a_slot_that_does_not_exist_is_refused() {
-    let error = World::from_script("cluster\nrules latest\nmove-slot 16384 1").err();
+    let error = World::from_script("cluster\nmove-slot 16384 1").err();
     assert!(error.is_some_and(|error| error.to_string().contains("a slot from 0 to 16383")));
-    assert!(World::from_script("cluster\nrules latest\nmove-slot 16383 1\nreshard 16384 1").is_ok());
+    assert!(World::from_script("cluster\nmove-slot 16383 1\nreshard 16384 1").is_ok());
 }

@@ -33,7 +33,7 @@ fn storms_find_each_way_of_losing_keys() {
 
 #[test]
 fn a_move_finishes_after_a_crash_at_any_event() {
-    let mut world = World::from_script("cluster\nrules latest\nclients 2\nkeys 1\nthink 5ms\nrun 3s").unwrap();
+    let mut world = World::from_script("cluster\nclients 2\nkeys 1\nthink 5ms\nrun 3s").unwrap();
     world.run();
     let slot = world.ask("slot k1").unwrap();
     assert_eq!(world.ask(&format!("owners {slot}")).unwrap(), "3");
@@ -68,7 +68,7 @@ fn a_move_finishes_after_a_crash_at_any_event() {
 
 #[test]
 fn a_refused_order_says_why() {
-    let mut world = World::from_script("cluster\nrules latest\nspares 1\nrun 3s\nmove-slot 1 7\nrun 6s").unwrap();
+    let mut world = World::from_script("cluster\nspares 1\nrun 3s\nmove-slot 1 7\nrun 6s").unwrap();
     world.run();
     assert!(
         world

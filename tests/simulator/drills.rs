@@ -213,7 +213,7 @@ fn scripts_take_roles_and_record_numbers() {
     ] {
         let steps =
             format!("run 15s\nfailover\nrun 9s\ncrash replica\nrestart {role}\nrestart replica\nisolate {role}");
-        let mut world = World::from_script(&format!("{kind}\nrules latest\n{steps}")).unwrap();
+        let mut world = World::from_script(&format!("{kind}\n{steps}")).unwrap();
         assert_eq!(world.run().failures, []);
         let done = Vec::from_iter(world.actions().iter().map(|done| done.action.to_string()));
         assert_eq!(done[2..4], [0, 1].map(|index| done[index].replace("crash", "restart")));

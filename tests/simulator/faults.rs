@@ -260,7 +260,6 @@ fn a_machine_paused_just_after_a_restart_keeps_its_timer() {
 fn a_replica_that_loads_for_longer_than_the_timeout_keeps_its_link() {
     holds(
         "sentinel
-        rules latest
         seed 3
         clients 1
         keys 4

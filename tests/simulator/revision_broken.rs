@@ -31,7 +31,6 @@ fn script(text: &str) -> BTreeSet<Invariant> {
 
 /// A leader resigns, and again leads by the same lease. Then its first request to delete its key arrives, which it had given up and sent again.
 const LATE_DELETION: &str = "revision
-rules latest
 nodes 3
 client-timeout 300ms
 ttl 3s

@@ -40,7 +40,7 @@ fn watched(world: &World) -> Option<u64> {
 fn a_partitioned_member_cancels_only_watches_that_require_a_leader() {
     for (hasleader, is_told) in [("on", true), ("off", false)] {
         let mut world = run(&format!(
-            "revision\nrules latest\nnodes 3\nseed 2\nwatchers 1\nhasleader {hasleader}\nuntil converged == yes within 5s\nrun 1s"
+            "revision\nnodes 3\nseed 2\nwatchers 1\nhasleader {hasleader}\nuntil converged == yes within 5s\nrun 1s"
         ));
         let away = watched(&world).expect("c1 watches");
         let others: Vec<String> = (1..=3)
@@ -67,14 +67,14 @@ fn a_partitioned_member_cancels_only_watches_that_require_a_leader() {
 #[test]
 fn members_return_errors_without_a_leader_and_after_a_leader_change() {
     let world = run(
-        "revision\nrules latest\nnodes 3\nseed 1\nconsumers 1\nttl 5s\nrefusals on\nuntil holder == c1 within 5s\n\
+        "revision\nnodes 3\nseed 1\nconsumers 1\nttl 5s\nrefusals on\nuntil holder == c1 within 5s\n\
         crash 1\ncrash 2\nrun 4s\nexpect leader == none",
     );
     assert!(told(&world, "Answer").contains(&"no_leader".to_string()));
 
     // A leader that is alone cannot tell whether it still leads, until it hears who does.
     let mut world = run(
-        "revision\nrules latest\nnodes 3\nseed 1\nconsumers 1\nttl 5s\nrefusals on\nclient-timeout 20s\n\
+        "revision\nnodes 3\nseed 1\nconsumers 1\nttl 5s\nrefusals on\nclient-timeout 20s\n\
         until holder == c1 within 5s\nuntil leader != none",
     );
     let leader: u64 = world
@@ -102,7 +102,7 @@ fn members_return_errors_without_a_leader_and_after_a_leader_change() {
 #[test]
 fn a_delayed_request_is_applied_after_its_client_timed_out() {
     run(
-        "revision\nrules latest\nnodes 3\nlate 100%\nclient-timeout 100ms\nuntil leader != none\nask c1 x=1\n\
+        "revision\nnodes 3\nlate 100%\nclient-timeout 100ms\nuntil leader != none\nask c1 x=1\n\
         until client c1 == unknown within 1s\nexpect revision 1 == 1\nuntil value 1 x == 1 within 5s",
     );
 }
@@ -110,9 +110,8 @@ fn a_delayed_request_is_applied_after_its_client_timed_out() {
 /// etcd-io/etcd#15220.
 #[test]
 fn a_progress_response_may_overtake_its_events() {
-    let mut world = run(
-        "revision\nrules latest\nnodes 3\nwatchers 1\novertaking 100%\nprogress-every 20ms\nuntil told c1 == 1 within 5s",
-    );
+    let mut world =
+        run("revision\nnodes 3\nwatchers 1\novertaking 100%\nprogress-every 20ms\nuntil told c1 == 1 within 5s");
     for value in 2..=9 {
         world.act(&format!("ask c9 a={value}")).expect("it is free");
         world.run_for(SECOND / 4);
@@ -127,7 +126,7 @@ fn a_progress_response_may_overtake_its_events() {
 const HARD: [(&str, &str); 7] = [
     (
         "a repeat that comes late deletes nothing that was made since",
-        "revision\nrules latest\nnodes 3\nclient-timeout 300ms\nserved-within 30s\n\
+        "revision\nnodes 3\nclient-timeout 300ms\nserved-within 30s\n\
          campaign c1 one\nuntil holds c1 != none within 5s\n\
          resign c1\nhold first Call c1 *\nuntil candidates == none within 5s\n\
          campaign c1 again\nuntil holds c1 != none within 5s\nmark leads\n\
@@ -137,7 +136,7 @@ const HARD: [(&str, &str); 7] = [
     ),
     (
         "who waits without a key is not told that it leads",
-        "revision\nrules latest\nnodes 3\nttl 20s\nserved-within 30s\n\
+        "revision\nnodes 3\nttl 20s\nserved-within 30s\n\
          campaign c1 one\nuntil holds c1 != none within 5s\n\
          campaign c2 two\nrun 1s\ncampaign c3 three\nrun 1s\n\
          revoke c9 c2\nrun 2s\nresign c1\n\
@@ -145,14 +144,14 @@ const HARD: [(&str, &str); 7] = [
     ),
     (
         "who slept longer than its lease lasts is not told that it leads",
-        "revision\nrules latest\nnodes 3\nttl 3s\ndrowsy 500ms\nserved-within 30s\n\
+        "revision\nnodes 3\nttl 3s\ndrowsy 500ms\nserved-within 30s\n\
          campaign c1 one\nuntil holds c1 != none within 5s\n\
          campaign c2 two\nrun 1s\nsleep c2\nrun 8s\nresign c1\ncampaign c3 three\nuntil holds c3 != none within 2s\n\
          run 2s\nwake c2\nnever holds c2 != none for 1s",
     ),
     (
         "who waits for a lock looks for itself when its watch is silent",
-        "revision\nrules latest\nnodes 3\nttl 60s\nprobing off\nserved-within 30s\n\
+        "revision\nnodes 3\nttl 60s\nprobing off\nserved-within 30s\n\
          lock c1\nuntil holds c1 != none within 5s\n\
          lock c2\nrun 1s\n\
          crash 1\nrun 3s\nrestart 1\nrun 3s\ncrash 2\nrun 3s\nrestart 2\nrun 3s\ncrash 3\nrun 3s\nrestart 3\nrun 3s\n\
@@ -160,18 +159,18 @@ const HARD: [(&str, &str); 7] = [
     ),
     (
         "a watcher is told what an answer to a progress request overtook",
-        "revision\nrules latest\nnodes 3\nclients 1\nthink 200ms\nwatchers 1\novertaking 100%\nprogress-every 20ms\n\
+        "revision\nnodes 3\nclients 1\nthink 200ms\nwatchers 1\novertaking 100%\nprogress-every 20ms\n\
          run 10s\nstop-clients\nuntil converged == yes within 5s",
     ),
     (
         "a session outlasts an election",
-        "revision\nrules latest\nnodes 3\nseed 1\nttl 10s\nrefusals on\nserved-within 30s\n\
+        "revision\nnodes 3\nseed 1\nttl 10s\nrefusals on\nserved-within 30s\n\
          lock c1\nuntil holds c1 == 2 within 5s\n\
          crash 1\ncrash 2\nrun 4s\nrestart 1\nrestart 2\nrun 8s\nexpect holds c1 == 2",
     ),
     (
         "a watcher outlasts an election",
-        "revision\nrules latest\nnodes 3\nwatchers 1\nrefusals on\nclient-timeout 5s\n\
+        "revision\nnodes 3\nwatchers 1\nrefusals on\nclient-timeout 5s\n\
          crash 2\ncrash 3\nrun 4s\nrestart 2\nrestart 3\nuntil told c1 == 1 within 20s",
     ),
 ];
@@ -182,11 +181,7 @@ fn clients_survive_worst_case_member_behaviour() {
     for (name, script) in HARD {
         // Locks live by the session of their client, or by one of their own.
         for own_session in ["off", "on"] {
-            let script = script.replacen(
-                "revision",
-                &format!("revision\nrules latest\nown-session {own_session}"),
-                1,
-            );
+            let script = script.replacen("revision", &format!("revision\nown-session {own_session}"), 1);
             let report = World::from_script(&script)
                 .unwrap_or_else(|error| panic!("{name}: {error}"))
                 .run();

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use quorate_simulator::{RULES_VERSION, Report, World};
+use quorate_simulator::{Report, World};
 
 fn scenarios(folder: &str) -> Vec<PathBuf> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus").join(folder);
@@ -17,7 +17,6 @@ fn scenarios(folder: &str) -> Vec<PathBuf> {
 fn run(file: &Path) -> Report {
     let text = fs::read_to_string(file).expect("a scenario");
     let mut world = World::from_script(&text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
-    assert_eq!(world.rules(), RULES_VERSION, "{}", file.display());
     let report = world.run();
     if std::env::var_os("QUORATE_BLESS").is_none() {
         return report;

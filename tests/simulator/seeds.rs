@@ -7,7 +7,7 @@ use std::thread;
 
 use quorate_simulator::{Kind, Storm, World};
 
-/// The options that a storm derives from its seed's remainders repeat after 60 seeds, and some start at seed 25.
+/// The options that a storm derives from its seed's remainders repeat after 60 seeds.
 const EVERY_OPTION: u64 = 90;
 
 /// Returns the number of seeds: `all` in a full sweep, and otherwise `sample`.
@@ -38,20 +38,15 @@ fn etcd_storms_violate_no_invariant() {
     break_nothing(Kind::Revision, sweep(1_000, 240));
 }
 
-/// Clients of the core's own machine, over sentinels and over clusters. What they say is not done is in no server.
 #[test]
-fn full_client_storms_violate_no_invariant_and_apply_no_refused_write() {
+fn no_server_has_a_write_that_a_client_reported_as_refused() {
     for (kind, seeds) in [
         (Kind::Sentinel, sweep(300, EVERY_OPTION)),
         (Kind::Cluster, sweep(200, EVERY_OPTION)),
     ] {
-        break_nothing_with(kind, seeds, |storm| {
-            storm.config.set("client", "whole").expect("a setting");
-        });
         let mut ends = BTreeMap::new();
         for seed in 1..=seeds / 10 {
-            let mut storm = Storm::new(kind, seed);
-            storm.config.set("client", "whole").expect("a setting");
+            let storm = Storm::new(kind, seed);
             let script = storm.run().expect("a valid config").script;
             let mut world = World::from_script(&script).expect("its own script");
             assert!(world.run().is_ok(), "{kind:?}, seed {seed}");

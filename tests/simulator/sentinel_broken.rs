@@ -30,7 +30,6 @@ fn script(text: &str) -> BTreeSet<Invariant> {
 
 /// Sentinels that have not heard of each other are majorities of one.
 const STRANGERS: &str = "sentinel
-    rules latest
     seed 13
     profile strict
     quorum 1
@@ -41,7 +40,6 @@ const STRANGERS: &str = "sentinel
 
 /// Two operators order a failover at once, at sentinels that do not see the same replicas.
 const TWO_OPERATORS: &str = "sentinel
-    rules latest
     seed 21
     profile strict
     until converged == yes within 15s
@@ -55,7 +53,6 @@ const TWO_OPERATORS: &str = "sentinel
 
 /// A server's clock that is set back makes old words of replicas young.
 const CLOCK_SET_BACK: &str = "sentinel
-    rules latest
     seed 22
     clients 1
     min-replicas-to-write 2
@@ -70,7 +67,6 @@ const CLOCK_SET_BACK: &str = "sentinel
 fn asked_again(rule: &str) -> BTreeSet<Invariant> {
     script(&format!(
         "sentinel
-        rules latest
         seed 23
         profile strict
         quorum 1
@@ -131,7 +127,6 @@ fn storms_find_a_vote_sent_before_it_was_durable() {
 fn a_candidate_that_loses_its_epoch_in_a_crash_elects_no_second_leader() {
     let found = script(
         "sentinel
-        rules latest
         seed 23
         profile strict
         quorum 1

@@ -4,7 +4,7 @@ use quorate_simulator::World;
 
 /// Runs the steps, which semicolons separate, and then the saved run.
 fn passes(kind: &str, steps: &str) {
-    let mut script = format!("{kind}\nrules latest\n{}", steps.replace("; ", "\n"));
+    let mut script = format!("{kind}\n{}", steps.replace("; ", "\n"));
     for _ in 0..2 {
         let mut world = World::from_script(&script).expect("a script");
         let report = world.run();

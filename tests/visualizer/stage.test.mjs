@@ -49,7 +49,7 @@ test("one button makes a split brain, and success is announced at the stage", as
 });
 
 test("a sentinel stops calling its master down when that answers again", async () => {
-  const script = "sentinel\nrules 4\nat 15s partition 4 | 1 2 3 5 6\nat 22s heal\nat 28s\n";
+  const script = "sentinel\nat 15s partition 4 | 1 2 3 5 6\nat 22s heal\nat 28s\n";
   for (const [at, count] of [[21_000_000, 1], [28_000_000, 0]]) {
     const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}&at=${at}`, still: true });
     await press(page, "Quorum and majority");

@@ -98,7 +98,6 @@ const VIOLATIONS: Readonly<Record<string, Template>> = {
   "redirect-limit": "$1 的重定向次数超过了上限",
   "late-write": "@1 接受了 $2，而它在最近 $3 内只收到 $5 个主节点中 $4 个的消息",
   "lossy-takeover": "@1 接管时没有 $2，它在 $3 前已得到确认，而最多允许 $4",
-  "repair-loses-key": "修复转让了槽 $1，而它的键 $2 还在无法访问的 @3 上",
   "claim-loses-key": "管理员把槽 $1 交给 @2，这会删除 @4 上的键 $3",
   "close-hides-key": "管理员关闭了槽 $1，而它的键 $2 还在 @3 上",
   "move-loses-write": "@1 删除了槽 $2 中已确认的写入 $3",

@@ -104,8 +104,7 @@ fn config_of(url: &str) -> Result<Config, UrlError> {
     Config::from_url(url)?.with_tls(false, false)
 }
 
-fn new_client(mut config: Config) -> Client {
-    config.explains_timeouts = true;
+fn new_client(config: Config) -> Client {
     // The process's id is mixed in because a forked child inherits the hasher's keys.
     Client::with_seed(config, RandomState::new().hash_one(std::process::id()))
 }

@@ -145,8 +145,6 @@ export interface ClientOptions {
   readonly sentinelTls?: boolean | undefined;
   /** Gets the credentials through {@link CredentialsNeeded} outputs. The URL must then have no password. */
   readonly credentialProvider?: boolean | undefined;
-  /** Ends a timeout's error with what the client saw meanwhile. For that, all sentinels are asked shortly before a deadline. */
-  readonly explainsTimeouts?: boolean | undefined;
 }
 
 /** The answer of a credential provider. */
@@ -201,14 +199,14 @@ export class Client {
   constructor(url: string, replies: ReplyShape = {}, options: ClientOptions = {}) {
     checkText(url, "url");
     this.#replies = checkShape(replies);
-    checkOptions(options, ["tls", "sentinelTls", "credentialProvider", "explainsTimeouts"], "Client");
-    const { tls = false, sentinelTls = false, credentialProvider = false, explainsTimeouts = false } = options;
-    for (const [name, flag] of Object.entries({ tls, sentinelTls, credentialProvider, explainsTimeouts })) checkFlag(flag, `options.${name}`);
+    checkOptions(options, ["tls", "sentinelTls", "credentialProvider"], "Client");
+    const { tls = false, sentinelTls = false, credentialProvider = false } = options;
+    for (const [name, flag] of Object.entries({ tls, sentinelTls, credentialProvider })) checkFlag(flag, `options.${name}`);
     this.#needsDrainAll = credentialProvider;
     // The seed spreads clients over replicas and staggers their retries. It protects no secret.
     // V8 draws 52 bits, so a larger factor would make every seed even.
     const seed = Math.floor(Math.random() * 2 ** 52);
-    this.#handle = new Handle("Client", () => made(raw.client_of(toInbox(url), tls, sentinelTls, credentialProvider, explainsTimeouts, seed), clientError));
+    this.#handle = new Handle("Client", () => made(raw.client_of(toInbox(url), tls, sentinelTls, credentialProvider, seed), clientError));
   }
 
   /**

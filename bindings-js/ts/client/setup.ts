@@ -69,7 +69,6 @@ export function setUp(url: string, options: RedisOptions | BufferOptions, listen
       tls: tls !== undefined,
       sentinelTls: sentinelTls !== undefined,
       credentialProvider: credentials !== undefined,
-      explainsTimeouts: true,
     },
   );
   const driver = new Driver(client, listeners, { tls, sentinelTls, addressMap }, credentials);

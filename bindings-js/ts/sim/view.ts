@@ -300,7 +300,7 @@ export interface Report {
   readonly events: number;
   /** All of it in words: what was not as expected, a line each, and a summary. */
   readonly text: string;
-  /** A sentence that says so, if the run used old rules. */
+  /** {@core} */
   readonly notice?: string;
 }
 

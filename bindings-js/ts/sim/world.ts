@@ -600,8 +600,8 @@ export function shown<T>(run: () => void): T {
 }
 
 function reported(run: () => void): Report {
-  const [report, words, notice] = shown<[Omit<Report, "text">, string, string | null]>(run);
-  return { ...report, text: words, ...(notice === null ? {} : { notice }) };
+  const [report, words] = shown<[Omit<Report, "text">, string]>(run);
+  return { ...report, text: words };
 }
 
 function microseconds(time: unknown, what: string): number {

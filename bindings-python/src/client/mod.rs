@@ -41,7 +41,6 @@ use crate::resp::value::{Replies, Settings};
 /// - `tls`: whether to use TLS even if the URL's scheme does not ask for it.
 /// - `sentinel_tls`: the same for sentinels alone.
 /// - `credential_provider`: whether the credentials come from answers to `CredentialsNeeded`. Use `drain_all` then.
-/// - `explains_timeouts`: whether a timeout's error ends with what the client saw meanwhile.
 /// - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`.
 ///
 /// Raises `ClientError` (code ``invalid_url``) if the URL is malformed, or contradicts the other arguments.
@@ -163,7 +162,7 @@ impl RedisClient {
     #[new]
     #[pyo3(signature = (
         url, *, encoding=None, errors="strict", maps=Maps::Dict, sets=Sets::List, attributes=false, tls=false,
-        sentinel_tls=false, credential_provider=false, explains_timeouts=false
+        sentinel_tls=false, credential_provider=false
     ))]
     #[allow(
         clippy::too_many_arguments,
@@ -181,9 +180,8 @@ impl RedisClient {
         tls: bool,
         sentinel_tls: bool,
         credential_provider: bool,
-        explains_timeouts: bool,
     ) -> PyResult<Self> {
-        let mut config = client::Config::from_url(url)
+        let config = client::Config::from_url(url)
             .and_then(|config| config.with_tls(tls, sentinel_tls))
             .and_then(|config| {
                 if credential_provider {
@@ -193,7 +191,6 @@ impl RedisClient {
                 }
             })
             .map_err(|refused| error::ClientError::new_err((refused.to_string(), refused.code())))?;
-        config.explains_timeouts = explains_timeouts;
         // `RandomState` would repeat its keys in a forked child.
         let random = py.import("os")?.call_method1("urandom", (8,))?;
         let seed = u64::from_le_bytes(random.extract()?);

@@ -123,7 +123,7 @@ pub use connections::addresses::Attempts;
 pub use connections::endpoint::ConnectOptions;
 pub use connections::pubsub::Channels;
 pub use machine::Client;
-pub use reports::error::Error;
+pub use reports::error::{Error, MovedSlot};
 pub use reports::events::{Event, EventKind, Level};
 pub use reports::labels::{command_name, is_server_error_code};
 pub use reports::output::Output;

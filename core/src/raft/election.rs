@@ -181,7 +181,7 @@ impl Raft {
 
     pub(super) fn refuse_vote(&mut self, response: MessageKind, to: NodeId) {
         let (commit, by_vote, is_non_voter) = (self.log.committed, self.config.commit_by_vote, self.is_non_voter());
-        let (commit_term, lowest_term) = (self.log.term(commit).unwrap_or(0), u64::from(!self.rules.is_legacy));
+        let commit_term = self.log.term(commit).unwrap_or(0);
         let refusal = self.send(response, to);
         refusal.reject = true;
         if by_vote {
@@ -190,7 +190,7 @@ impl Raft {
         // Rule 39: this node cannot become leader, and the candidate may need its vote only because it has not learned
         // of the removal. The term goes in `log_term`, which etcd and raft-rs both have, and is never 0.
         if is_non_voter {
-            (refusal.commit, refusal.log_term) = (commit, commit_term.max(lowest_term));
+            (refusal.commit, refusal.log_term) = (commit, commit_term.max(1));
         }
     }
 
@@ -207,7 +207,7 @@ impl Raft {
         });
         let commit = self.log.committed;
         // The sender may have the longest log, and not campaign only because it has missed its promotion.
-        if message.log_term != 0 && message.commit < commit && !self.rules.is_legacy {
+        if message.log_term != 0 && message.commit < commit {
             let log_term = self.log.term(commit).unwrap_or(0);
             let sent = self.send(MessageKind::PreVoteResp, message.from);
             sent.reject = true;

@@ -8,6 +8,7 @@ use super::message::NONE;
 use super::saved::saved;
 use super::state::Raft;
 use super::step::LIMIT;
+use crate::added::Discarded;
 
 /// The bits of a read round above these count the leader's ticks, so a heartbeat response shows when the heartbeat was
 /// sent.
@@ -19,8 +20,8 @@ pub(super) struct Lease {
     first_round: Option<u64>,
     /// The remaining ticks during which this node does not help to elect a leader. A change of term does not reset it.
     promised_ticks: u64,
-    /// Whether reads are answered as in etcd, for as long as the node leads. The simulator's saved runs depend on it.
-    pub(super) is_unchecked: bool,
+    /// Stored states have a switch here.
+    unused: Discarded,
 }
 
 impl Lease {
@@ -37,7 +38,7 @@ impl Lease {
 impl Raft {
     #[inline]
     pub(super) fn uses_lease(&self) -> bool {
-        self.config.read_only == ReadOnly::LeaseBased && !self.lease.is_unchecked
+        self.config.read_only == ReadOnly::LeaseBased
     }
 
     /// Call this when a message from the leader arrives.
@@ -86,7 +87,7 @@ impl Raft {
     /// Returns whether this leader may answer a read without asking a quorum.
     #[inline]
     pub(super) fn holds_lease(&self) -> bool {
-        self.config.read_only == ReadOnly::LeaseBased && (self.lease.is_unchecked || self.has_quorum_of_promises())
+        self.uses_lease() && self.has_quorum_of_promises()
     }
 
     fn has_quorum_of_promises(&self) -> bool {
@@ -107,4 +108,4 @@ impl Raft {
     }
 }
 
-saved!(struct Lease { first_round, promised_ticks, is_unchecked });
+saved!(struct Lease { first_round, promised_ticks, unused });

@@ -59,7 +59,6 @@ mod first_write;
 mod group_id;
 mod hung_disk;
 mod lease;
-mod legacy;
 mod log;
 mod membership;
 mod memory;

@@ -24,6 +24,7 @@ use super::rules::{BrokenRule, Rules};
 use super::saved::{Machine, Source, saved};
 use super::state::{Raft, Role, SoftState};
 use super::trace::{Dropped, Trace};
+use crate::added::Discarded;
 
 /// The ID of one storage write. Writes must be reported as persisted in ticket order.
 pub type Ticket = u64;
@@ -113,8 +114,8 @@ pub struct Node {
     /// The outstanding tickets, each with the messages that are held until its write is durable (rule 2).
     tickets: VecDeque<(Ticket, Vec<Message>)>,
     reads: PendingReads,
-    /// Whether a leader's response is still reported for a read that has already completed or was lost.
-    pub(super) repeats_reads: bool,
+    /// Stored states have a switch here.
+    unused: Discarded,
     /// The group ID, or 0 for none.
     group_id: u64,
     first_write: FirstWrite,
@@ -196,7 +197,7 @@ impl Node {
             next_ticket: 1,
             tickets: VecDeque::new(),
             reads: PendingReads::default(),
-            repeats_reads: false,
+            unused: Discarded,
             group_id: group_id.unwrap_or(0),
             first_write,
             conf_changes: ConfChangeUse::None,
@@ -430,14 +431,14 @@ impl Node {
     #[inline(never)]
     fn step_read(&mut self, message: &mut Message) -> Result<(), Error> {
         // This node's own request was forwarded back to it. That takes a leader change, so the read is already lost.
-        if message.kind == MessageKind::ReadIndex && message.from == self.id() && !self.repeats_reads {
+        if message.kind == MessageKind::ReadIndex && message.from == self.id() {
             return self.raft.check_fence();
         }
         let known = self.raft.read_states.len();
         let is_answer = message.kind == MessageKind::ReadIndexResp;
         self.raft.step_from_network(message)?;
         let answered = self.raft.read_states.get(known).filter(|_| is_answer);
-        if answered.is_some_and(|read| !self.reads.answer(&read.context)) && !self.repeats_reads {
+        if answered.is_some_and(|read| !self.reads.answer(&read.context)) {
             self.raft.read_states.pop();
         }
         Ok(())
@@ -850,7 +851,7 @@ saved!(enum Output {
     7 => Trace(trace),
 });
 saved!(struct Node { raft, previous_state, outputs, next_ticket, tickets } later {
-    reads, repeats_reads, group_id, first_write, conf_changes
+    reads, unused, group_id, first_write, conf_changes
 });
 
 #[cfg(feature = "serde")]

@@ -118,7 +118,7 @@ impl Raft {
             from,
             context,
         });
-        if !self.config.coalesce_appends || self.rules.is_legacy {
+        if !self.config.coalesce_appends {
             self.send_read_round();
         }
     }
@@ -137,7 +137,7 @@ impl Raft {
         self.reads.answer(self.id(), self.reads.round);
         self.broadcast_heartbeat();
         // A sole voter needs no response, even in a joint configuration.
-        if self.members.config.incoming.as_slice() == [self.id()] && !self.rules.is_legacy {
+        if self.members.config.incoming.as_slice() == [self.id()] {
             self.answer_confirmed_reads();
         }
     }

@@ -110,7 +110,7 @@ impl Raft {
                 || self.log.has_next_unstable()
                 || (hard.term, hard.vote) != (stored.term, stored.vote)
                 // A restart that forgot this commit would need the votes of members that have since been stopped.
-                || (!self.rules.is_legacy && self.log.has_conf_change(stored.commit, hard.commit)),
+                || self.log.has_conf_change(stored.commit, hard.commit),
         }
     }
 

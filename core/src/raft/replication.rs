@@ -338,7 +338,7 @@ impl Raft {
         let agreed = progress.matched == message.index
             && match progress.state {
                 // An answer under rule 6 has the index 0, and must not make the leader send its whole log.
-                ProgressState::Probe => message.index + 1 == progress.next || self.rules.is_legacy,
+                ProgressState::Probe => message.index + 1 == progress.next,
                 ProgressState::Snapshot => message.index >= progress.pending_snapshot,
                 ProgressState::Replicate => false,
             };
@@ -442,7 +442,7 @@ impl Raft {
         };
         progress.recent_active = true;
         let is_probing = progress.state == ProgressState::Probe;
-        if is_probing && progress.flow_paused && progress.next <= last && !self.rules.is_legacy {
+        if is_probing && progress.flow_paused && progress.next <= last {
             let previous = progress.next - 1;
             self.repeat_probe(from, previous);
         } else {

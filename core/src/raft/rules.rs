@@ -5,7 +5,7 @@
 use super::error::Error;
 use super::saved::{Saved, Sink, Source};
 
-/// A string that is embedded in every build with the feature `broken-rules`. Released artifacts must not contain it.
+/// A string that is embedded in every build with the feature `broken-rules`. No package may contain it.
 #[cfg(feature = "broken-rules")]
 pub const BROKEN_RULES_MARKER: &str = "quorate was built so that rules of Raft can be broken";
 
@@ -66,8 +66,6 @@ pub enum BrokenRule {
 pub(super) struct Rules {
     #[cfg(feature = "broken-rules")]
     broken: u32,
-    /// Whether the node behaves as in the simulator's rules 3, which lack the progress guarantee. It is not saved.
-    pub(super) is_legacy: bool,
 }
 
 impl Rules {
@@ -106,10 +104,7 @@ impl Saved for Rules {
         match u32::try_from(from.number()?) {
             Ok(0) => Ok(Self::default()),
             #[cfg(feature = "broken-rules")]
-            Ok(broken) => Ok(Self {
-                broken,
-                is_legacy: false,
-            }),
+            Ok(broken) => Ok(Self { broken }),
             _ => from.error("no broken rules"),
         }
     }

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::message::{Data, Snapshot};
 use super::state::Raft;
+use crate::added::Discarded;
 use crate::collections::SortedMap;
 use crate::hash::StateHasher;
 use crate::random::Random;
@@ -258,6 +259,16 @@ impl Saved for Random {
 
     fn load(from: &mut Source<'_>) -> Result<Self, Error> {
         from.number().map(Self::new)
+    }
+}
+
+impl Saved for Discarded {
+    fn save(&self, to: &mut impl Sink) {
+        false.save(to);
+    }
+
+    fn load(from: &mut Source<'_>) -> Result<Self, Error> {
+        bool::load(from).map(|_| Self)
     }
 }
 

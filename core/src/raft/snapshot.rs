@@ -274,7 +274,7 @@ impl Raft {
         }
         if demoted {
             // A removed leader has a whole election timeout to tell the others, before it steps down.
-            if !self.is_learner && !self.rules.is_legacy {
+            if !self.is_learner {
                 self.election_elapsed = 0;
             }
             if self.config.step_down_on_removal {

@@ -462,7 +462,7 @@ impl Raft {
                 self.check_quorum();
             }
             // Rule 27: a removed leader takes no proposals, and its heartbeats would prevent an election.
-            if self.role == Role::Leader && self.members.get(self.id()).is_none() && !self.rules.is_legacy {
+            if self.role == Role::Leader && self.members.get(self.id()).is_none() {
                 self.become_follower(self.term, NONE);
             }
             // Rule 32: abort a leadership transfer that takes longer than an election timeout.
@@ -471,7 +471,7 @@ impl Raft {
             }
         }
         // Rule 25: the proposal may have been refused during a transfer, and an idle group applies nothing more.
-        if self.transferee == NONE && !self.rules.is_legacy {
+        if self.transferee == NONE {
             self.maybe_leave_joint(self.log.applied);
         }
         if self.role == Role::Leader && self.heartbeat_elapsed >= self.config.heartbeat_tick {

@@ -104,7 +104,7 @@ impl Raft {
                 });
                 let from_leader = matches!(kind, Kind::App | Kind::Heartbeat | Kind::Snap);
                 let timer = (self.election_elapsed, self.election_timeout);
-                let keeps_timer = kind == Kind::Vote && self.role != Role::Leader && !self.rules.is_legacy;
+                let keeps_timer = kind == Kind::Vote && self.role != Role::Leader;
                 let is_vote_overdue = self.awaits_own_vote() && self.election_elapsed >= self.election_timeout;
                 self.become_follower(message_term, if from_leader { from } else { NONE });
                 if is_vote_overdue {
@@ -116,14 +116,12 @@ impl Raft {
             }
             return Ok(true);
         }
-        let answers = !self.rules.is_legacy;
         match kind {
             // Rule 6: a node that cannot campaign sends nothing else from which the sender could learn the term.
-            Kind::Heartbeat | Kind::App if answers || self.config.check_quorum || self.config.pre_vote => {
+            Kind::Heartbeat | Kind::App => {
                 self.send(Kind::AppResp, from);
             }
-            Kind::PreVote => self.refuse_stale_request(message),
-            Kind::Vote if answers || self.is_non_voter() => self.refuse_stale_request(message),
+            Kind::PreVote | Kind::Vote => self.refuse_stale_request(message),
             Kind::StorageAppendResp => {
                 // Rule 20: the written entries may have been replaced since.
                 if message.index != 0 {

@@ -99,13 +99,8 @@ impl Etcd {
         Self::with_protocol(config, Some(tls), Protocol::Auto)
     }
 
-    /// Creates a client like [`new`](Self::new) that speaks only gRPC. `tls` replaces the default rustls settings. Without a
-    /// user in `config`, etcd takes the Common Name of a client certificate as the user.
-    pub fn with_grpc(config: Config, tls: Option<Arc<ClientConfig>>) -> Result<Self, Error> {
-        Self::with_protocol(config, tls, Protocol::Grpc)
-    }
-
     /// Creates a client like [`new`](Self::new) with a choice of protocol. `tls` replaces the default rustls settings.
+    /// With gRPC and no user in `config`, etcd takes the Common Name of a client certificate as the user.
     pub fn with_protocol(
         mut config: Config,
         tls: Option<Arc<ClientConfig>>,

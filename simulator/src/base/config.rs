@@ -4,7 +4,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
-use super::rules::Rules;
 use super::settings::{number, settings, share, switch, time};
 use super::time::{MILLISECOND, Time};
 use crate::kinds::{Kind, Setup};
@@ -47,10 +46,51 @@ settings! {
         "client-timeout" timeout: Time, time = 300 * MILLISECOND;
         /// The number of times that a client retries, on another machine, before it gives up.
         "retries" retries: u64, number = 3;
+        /// How the machines' drivers treat their writes and reports: `prompt` or `worst`.
+        "driver" driver: Driver, driver = Driver::Prompt;
     }
     and {
         /// The kind of the machines, and their settings.
         setup: Setup = Setup::default_raft();
+    }
+}
+
+/// How the drivers of a world's machines behave.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Driver {
+    /// They write, apply and report as soon as they can.
+    Prompt,
+    /// They delay and lose as much as their contract allows.
+    ///
+    /// Sentinels and cluster nodes learn of finished writes some ticks late; nodes in batches, newest first. They may
+    /// crash right after they request votes, vote or win, and nodes also during a synced write. That happens at most
+    /// three times in a run, with a restart within 20 ms. A node's crash loses all writes since the last synced one;
+    /// with `torn-writes`, any one of them may remain.
+    Worst,
+}
+
+impl Driver {
+    pub(crate) fn worst_if(is_worst: bool) -> Self {
+        if is_worst { Self::Worst } else { Self::Prompt }
+    }
+}
+
+mod driver {
+    use super::{Driver, String};
+
+    pub(super) fn parse(text: &str) -> Option<Driver> {
+        match text {
+            "prompt" => Some(Driver::Prompt),
+            "worst" => Some(Driver::Worst),
+            _ => None,
+        }
+    }
+
+    pub(super) fn print(value: &Driver) -> String {
+        match value {
+            Driver::Prompt => "prompt".into(),
+            Driver::Worst => "worst".into(),
+        }
     }
 }
 
@@ -65,8 +105,8 @@ impl Config {
         self.clients + self.setup.extra_clients()
     }
 
-    pub(crate) fn rules(&self) -> Rules {
-        Rules::of(self.setup.rules())
+    pub(crate) fn has_worst_driver(&self) -> bool {
+        self.driver == Driver::Worst
     }
 
     /// Returns the kind of world.
@@ -81,6 +121,7 @@ impl Config {
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
         match Self::NAMES.contains(&name) {
             true => self.set_own(name, value),
+            false if self.kind().ignores_setting(name, value) => Ok(()),
             false => self.setup.set(name, value),
         }
     }

@@ -9,7 +9,6 @@ pub(crate) mod hash;
 pub(crate) mod message_kind;
 pub(crate) mod network;
 pub(crate) mod random;
-pub(crate) mod rules;
 pub(crate) mod sentence;
 pub(crate) mod sequence_map;
 pub(crate) mod settings;

@@ -94,10 +94,6 @@ impl ClusterAction {
 }
 
 impl Order {
-    pub(super) fn needs_operation(self) -> bool {
-        self.to().is_none() && !matches!(self, Self::Fix | Self::Repair)
-    }
-
     /// Returns the machine that receives the slots.
     pub(super) fn to(self) -> Option<u64> {
         match self {

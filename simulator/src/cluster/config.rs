@@ -3,6 +3,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::client::{self, Servers};
 use quorate::cluster::SLOTS;
 use quorate::cluster::bus::NodeId;
 use quorate::cluster::node::{Config as NodeConfig, Profile};
@@ -162,6 +163,16 @@ impl ClusterConfig {
         (1..=self.masters).find(|master| u64::from(slot) <= self.first_slots(*master).1)
     }
 
+    /// Returns the settings of client `id`. Each client has other seed nodes.
+    pub(super) fn client(&self, id: u64) -> client::Config {
+        let members = self.members();
+        let seeds = (0..members.min(3)).map(|index| super::address((id - 1 + index) % members + 1));
+        let mut config = client::Config::default();
+        config.servers = Servers::Cluster { seeds: seeds.collect() };
+        config.max_redirects = u32::try_from(self.max_redirects).unwrap_or(u32::MAX);
+        config
+    }
+
     /// Returns the settings of server `id`.
     pub(super) fn server(&self, id: u64, world: &Config) -> Settings {
         Settings {
@@ -173,7 +184,6 @@ impl ClusterConfig {
                 seed: world.seed,
                 ..quorate::replication::Config::default()
             },
-            rules: world.rules(),
             save_every: self.save_every,
             founder: self.first_master(id).unwrap_or(id),
             follows: self.first_master(id),

@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use quorate::cluster::bus::{NodeFlags, NodeId, SlotSet};
-use quorate::cluster::key_slot;
+use quorate::cluster::bus::{NodeFlags, SlotSet};
 use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::{History, HistoryCause};
 
@@ -132,7 +131,6 @@ impl Checker {
                 Fact::Claimed { epoch, slots } => self.claim(node, *epoch, slots),
                 Fact::BumpedEpoch { epoch } => _ = self.taken.insert((node, *epoch)),
                 Fact::TooManyRedirects { write, slot, since } => self.check_redirects(*write, *slot, *since),
-                Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
                 Fact::SetsSlot { node, argv } => {
                     let found = self.keys.check_command(*node, argv, machines, now);
                     found.into_iter().for_each(|found| self.violations.add(found));
@@ -151,37 +149,6 @@ impl Checker {
                     self.violations
                         .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
                 }
-            }
-        }
-    }
-
-    /// Checks that no repair takes a slot from a master that did not answer, is still a member, and has a key that the
-    /// others lack.
-    fn check_reassigned(&mut self, slots: &[u16], surveyed: &[u64], servers: &[Redis], members: &[Member]) {
-        let views = members
-            .iter()
-            .filter(|member| surveyed.contains(&member.id))
-            .filter_map(Member::node);
-        let mut masters = SortedSet::new();
-        for view in views {
-            let is_master = |id: &NodeId| view.flags(*id).is_some_and(|flags| flags.any(NodeFlags::MASTER));
-            masters.extend(view.known_nodes().filter(is_master).filter_map(|id| machine(&id)));
-        }
-        let (asked, others): (Vec<&Redis>, Vec<&Redis>) =
-            servers.iter().partition(|server| surveyed.contains(&server.id));
-        let is_lost = |key: &&[u8]| {
-            slots.binary_search(&key_slot(key)).is_ok() && !asked.iter().any(|server| server.data().has(key))
-        };
-        for server in others.into_iter().filter(|server| masters.contains(&server.id)) {
-            if let Some(key) = server.data().keys().find(is_lost) {
-                let (key, slot, node) = (redis::text(key), key_slot(key), server.id);
-                let message = Message::new(
-                    "repair-loses-key",
-                    "a repair gives away slot {}, whose key {} is on the unreachable node {}",
-                    &[&slot, &key, &node],
-                );
-                self.violations
-                    .add(Found::new(Invariant::Fence, &[node], 0, 0, message));
             }
         }
     }

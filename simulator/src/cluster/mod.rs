@@ -5,7 +5,6 @@
 
 pub(crate) mod action;
 mod administrator;
-mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
 pub(crate) mod invariants;
@@ -43,8 +42,6 @@ pub(crate) enum Fact {
     BumpedEpoch { epoch: u64 },
     /// An operation that started at `since` exceeded the client's redirect limit.
     TooManyRedirects { write: u64, slot: u16, since: Time },
-    /// The administrator is going to give these slots to the masters that answered its survey. The slots are sorted.
-    Reassigns { slots: Vec<u16>, surveyed: Vec<u64> },
     /// The operation has sent `CLUSTER SETSLOT` to a machine.
     SetsSlot { node: u64, argv: Vec<Bytes> },
     /// A node has deleted these writes of a slot, for a newer owner or on the operation's command.

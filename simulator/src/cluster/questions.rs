@@ -128,7 +128,7 @@ pub(crate) fn answer(scene: &ClusterScene, words: &[&str]) -> Option<String> {
         ["reply", node] => member(node)?.reply.clone(),
         ["map", name, slot] => or_none(client(name)?.owner(slot_of(slot)?)),
         ["attempts", name] => client(name)?.attempts().to_string(),
-        ["steps"] => scene.administrator.steps().to_string(),
+        ["steps"] => scene.administrator.orders().to_string(),
         ["administrator"] => or_none(scene.administrator.status()),
         ["undone"] => redis::undone(&scene.servers, &scene.history),
         words => return redis::answer(&scene.servers, scene.checker.tracker(), words),
@@ -186,7 +186,7 @@ fn masters(scene: &ClusterScene) -> Vec<u64> {
 /// and replicas have their masters' data. Cheap checks come first.
 pub(super) fn converged(scene: &ClusterScene) -> bool {
     let all_serving = scene.members.iter().all(|member| member.node().is_some_and(is_serving));
-    if !all_serving || !scene.administrator.is_idle() {
+    if !all_serving || scene.administrator.orders() > 0 {
         return false;
     }
     let masters = masters(scene);

@@ -9,7 +9,6 @@ use quorate::resp::{Bytes, Value};
 
 use super::action::ClusterAction;
 use super::administrator::{Administrator, Input};
-use super::client::Client;
 use super::config::ClusterConfig;
 use super::invariants::Checker;
 use super::member::Member;
@@ -19,7 +18,7 @@ use crate::base::network::Address;
 use crate::base::random::Random;
 use crate::base::time::Time;
 use crate::kinds::{Deed, Payload, StateView};
-use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
+use crate::redis::{Client, Redis, text};
 use crate::scene::effects::Effects;
 use crate::scene::invariant::Violations;
 use crate::scene::operation::{Op, Operation};
@@ -32,7 +31,7 @@ pub(crate) struct ClusterScene {
     /// The servers. `members` holds the cluster side of each at the same index.
     pub(super) servers: Vec<Redis>,
     pub(super) members: Vec<Member>,
-    pub(super) clients: Vec<AnyClient<Client>>,
+    pub(super) clients: Vec<Client>,
     /// Has the last client number.
     pub(super) administrator: Administrator,
     pub(super) history: Vec<Operation>,
@@ -45,8 +44,7 @@ pub(crate) struct ClusterScene {
 const MIN_CLIENTS: u64 = 9;
 
 impl ClusterScene {
-    /// Creates the scene. `whole` selects the real client (`client whole`).
-    pub(crate) fn new(config: &Config, settings: &ClusterConfig, whole: bool) -> Self {
+    pub(crate) fn new(config: &Config, settings: &ClusterConfig) -> Self {
         let clients = config.clients.max(MIN_CLIENTS);
         let machines = 1..=settings.machines();
         Self {
@@ -55,15 +53,12 @@ impl ClusterScene {
                 .map(|id| Redis::new(id, settings.server(id, config)))
                 .collect(),
             members: machines
-                .map(|id| Member::new(id, settings, config.seed, config.setup.has_worst_driver()))
+                .map(|id| Member::new(id, settings, config.seed, config.has_worst_driver()))
                 .collect(),
             clients: (1..=clients)
-                .map(|id| match whole {
-                    true => AnyClient::Whole(WholeClient::new(id, config, super::client::seeds(id, settings)).into()),
-                    false => AnyClient::Parts(Client::new(id, config, settings)),
-                })
+                .map(|id| Client::new(id, config, settings.client(id)))
                 .collect(),
-            administrator: Administrator::new(clients + 1, settings, config.rules()),
+            administrator: Administrator::new(clients + 1, settings),
             history: Vec::new(),
             checker: Checker::new(settings),
             now: 0,
@@ -213,7 +208,7 @@ impl Scene for ClusterScene {
     fn is_waiting(&self, client: u64) -> bool {
         // The administrator runs no operations, so it always counts as busy.
         let state = self.clients.get((client as usize).wrapping_sub(1));
-        state.is_none_or(RedisClient::is_waiting)
+        state.is_none_or(Client::is_waiting)
     }
 
     fn start_operation(
@@ -253,16 +248,11 @@ impl Scene for ClusterScene {
     }
 
     fn stop_clients(&mut self) {
-        self.clients.iter_mut().for_each(RedisClient::stop);
+        self.clients.iter_mut().for_each(Client::stop);
     }
 
     fn check_action(&self, deed: &Deed) -> Result<(), Error> {
         match deed {
-            Deed::Cluster(ClusterAction::Order(order))
-                if order.needs_operation() && matches!(self.administrator, Administrator::Old(_)) =>
-            {
-                Err(Error::InvalidAction(alloc::format!("{deed} needs the newest rules")))
-            }
             Deed::Cluster(ClusterAction::Order(order)) => match order.to() {
                 Some(to) if self.member(to).is_none() => Err(Error::UnknownNode(to)),
                 _ => Ok(()),

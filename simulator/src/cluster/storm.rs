@@ -9,7 +9,7 @@ use quorate::collections::SharedSort;
 
 use super::action::{ClusterAction, Order};
 use super::config::ClusterConfig;
-use crate::base::config::Config;
+use crate::base::config::{Config, Driver};
 use crate::base::network::{Address, Rule};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::kinds::Setup;
@@ -30,8 +30,7 @@ pub(crate) const RECOVERY_TIMEOUT: Time = 90 * SECOND;
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
-    // The first seeds keep the storms whose hashes guard the old rules.
-    if seed > 24 && seed % 4 == 1 {
+    if seed % 4 == 1 {
         return resharding(draw, config);
     }
     let schedule = FaultSchedule {
@@ -57,8 +56,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         );
         actions.shared_sort_by_key(|(at, _)| *at);
     }
-    crate::scene::faults::choose_redis_client(&mut config);
-    config.setup.set_worst_driver(has_worst_disk(seed));
+    config.driver = Driver::worst_if(has_worst_disk(seed));
     Storm { config, actions }
 }
 
@@ -106,7 +104,6 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
         at += SECOND + draw.below(4 * SECOND);
     }
     actions.shared_sort_by_key(|(at, _)| *at);
-    crate::scene::faults::choose_redis_client(&mut config);
     Storm { config, actions }
 }
 

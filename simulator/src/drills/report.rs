@@ -102,7 +102,6 @@ impl World {
                 seconds(started_at)
             );
         }
-        text.extend(crate::base::rules::notice(self.rules()).map(|notice| notice + "\n"));
         text += &format!("{SCRIPT}{script_path}");
         if self.can_replay() && script.len() <= MAX_LINKED_SCRIPT {
             let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));

@@ -2,7 +2,8 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::ops::Deref;
+
+use quorate::revision::Profile;
 
 use crate::base::config::Config;
 use crate::base::error::Error;
@@ -71,8 +72,8 @@ settings! {
     /// Clients are numbered in this order: those that generate reads and writes (`clients`), consumers, watchers,
     /// candidates, workers, the proxy, and clients that only run scripted actions.
     ///
-    /// By default, members behave better than real ones, and the guarantees of clients are not checked.
-    /// [`RevisionExtras`] has the settings for both.
+    /// By default, members behave better than real ones: `refusals`, `late` and `overtaking` add their faults. The
+    /// guarantees of clients are checked only with `served-within`.
     RevisionConfig {
         /// The number of clients that compete for a lock, each with its own session: 0 to 16.
         "consumers" consumers: u64, number = 0;
@@ -90,27 +91,8 @@ settings! {
         "hold" hold: Time, time = 0;
         /// The number of revisions that the leader keeps when it compacts, once a second; 0 disables compaction.
         "retention" retention: u64, number = 0;
-    }
-    and {
-        /// The settings of the Raft group.
-        raft: RaftConfig = RaftConfig {
-            election_ticks: 10,
-            heartbeat_ticks: 1,
-            prevote: true,
-            check_quorum: true,
-            ..RaftConfig::default()
-        };
-        /// The etcd rules to break; Raft's are set in `raft`. Empty by default.
-        #[cfg(feature = "broken-rules")]
-        broken: Vec<BrokenRevision> = Vec::new();
-    }
-}
-
-settings! {
-    /// Additional settings of an etcd world: faults that real members have, and checks of the clients' guarantees.
-    /// [`Config::set`] sets them by name, like any other setting.
-    #[non_exhaustive]
-    RevisionExtras {
+        /// The version of etcd that the members imitate: `latest`, or `v3_4` to `v3_7`.
+        "profile" profile: Profile, profile = Profile::Latest;
         /// The number of clients that campaign in an election, each with its own session: 0 to 16. The setting `hold`
         /// limits their time as leader.
         "candidates" candidates: u64, number = 0;
@@ -152,25 +134,17 @@ settings! {
         "proxy" proxy: bool, switch = false;
     }
     and {
-        /// The basic settings of the etcd world.
-        config: RevisionConfig = RevisionConfig::default();
-    }
-}
-
-impl From<RevisionConfig> for RevisionExtras {
-    fn from(config: RevisionConfig) -> Self {
-        Self {
-            config,
-            ..Self::default()
-        }
-    }
-}
-
-impl Deref for RevisionExtras {
-    type Target = RevisionConfig;
-
-    fn deref(&self) -> &RevisionConfig {
-        &self.config
+        /// The settings of the Raft group.
+        raft: RaftConfig = RaftConfig {
+            election_ticks: 10,
+            heartbeat_ticks: 1,
+            prevote: true,
+            check_quorum: true,
+            ..RaftConfig::default()
+        };
+        /// The etcd rules to break; Raft's are set in `raft`. Empty by default.
+        #[cfg(feature = "broken-rules")]
+        broken: Vec<BrokenRevision> = Vec::new();
     }
 }
 
@@ -183,11 +157,42 @@ impl RevisionConfig {
     }
 
     pub(crate) fn all(&self) -> Vec<(&'static str, String)> {
-        RevisionExtras::from(self.clone()).all()
+        let mut all = self.own();
+        all.extend(self.raft.all());
+        all
     }
 
     pub(crate) fn validate(&self) -> Result<(), Error> {
-        RevisionExtras::from(self.clone()).validate()
+        let reason = if [self.consumers, self.watchers, self.candidates, self.workers]
+            .iter()
+            .any(|clients| *clients > 16)
+        {
+            "consumers, watchers, candidates and workers must be at most 16"
+        } else if !(2 * SECOND..=3_600 * SECOND).contains(&self.ttl) || !self.ttl.is_multiple_of(SECOND) {
+            "ttl must be whole seconds, at least 2s and at most an hour"
+        } else if self.progress_every < MILLISECOND {
+            "progress-every must be at least 1ms"
+        } else if [
+            self.margin,
+            self.work_every,
+            self.hold,
+            self.progress_every,
+            self.drowsy,
+            self.served_within,
+        ]
+        .iter()
+        .any(|time| *time > 3_600 * SECOND)
+        {
+            "times must be at most an hour"
+        } else {
+            return self.raft.validate();
+        };
+        Err(Error::InvalidConfig(reason))
+    }
+
+    /// Returns the number of active clients other than those that generate reads and writes.
+    pub(crate) fn extra_clients(&self) -> u64 {
+        self.consumers + self.watchers + self.candidates + self.workers + u64::from(self.proxy)
     }
 
     /// Returns whether all clients share one lease.
@@ -228,68 +233,6 @@ impl RevisionConfig {
     }
 }
 
-impl RevisionExtras {
-    pub(crate) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
-        match Self::NAMES.contains(&name) {
-            true => self.set_own(name, value),
-            false => self.config.set(name, value),
-        }
-    }
-
-    pub(crate) fn all(&self) -> Vec<(&'static str, String)> {
-        let mut all = self.config.own();
-        all.extend(self.own());
-        all.extend(self.raft.all());
-        all
-    }
-
-    pub(crate) fn validate(&self) -> Result<(), Error> {
-        let reason = if [self.consumers, self.watchers, self.candidates, self.workers]
-            .iter()
-            .any(|clients| *clients > 16)
-        {
-            "consumers, watchers, candidates and workers must be at most 16"
-        } else if !(2 * SECOND..=3_600 * SECOND).contains(&self.ttl) || !self.ttl.is_multiple_of(SECOND) {
-            "ttl must be whole seconds, at least 2s and at most an hour"
-        } else if self.progress_every < MILLISECOND {
-            "progress-every must be at least 1ms"
-        } else if [
-            self.margin,
-            self.work_every,
-            self.hold,
-            self.progress_every,
-            self.drowsy,
-            self.served_within,
-        ]
-        .iter()
-        .any(|time| *time > 3_600 * SECOND)
-        {
-            "times must be at most an hour"
-        } else {
-            return self.raft.validate();
-        };
-        Err(Error::InvalidConfig(reason))
-    }
-
-    /// Returns the number of active clients other than those that generate reads and writes.
-    pub(crate) fn extra_clients(&self) -> u64 {
-        self.consumers + self.watchers + self.candidates + self.workers + u64::from(self.proxy)
-    }
-
-    pub(crate) fn break_rule(&mut self, name: &str) -> Result<(), Error> {
-        self.config.break_rule(name)
-    }
-}
-
-impl From<RevisionExtras> for Config {
-    fn from(extras: RevisionExtras) -> Self {
-        Self {
-            setup: Setup::RevisionExtras(extras.clone()),
-            ..extras.config.into()
-        }
-    }
-}
-
 /// Creates a world on a local network, with etcd's tick interval.
 impl From<RevisionConfig> for Config {
     fn from(config: RevisionConfig) -> Self {
@@ -303,5 +246,29 @@ impl From<RevisionConfig> for Config {
             setup: Setup::Revision(config),
             ..Self::default()
         }
+    }
+}
+
+mod profile {
+    use super::{Profile, String};
+
+    const NAMES: [(&str, Profile); 5] = [
+        ("latest", Profile::Latest),
+        ("v3_4", Profile::V3_4),
+        ("v3_5", Profile::V3_5),
+        ("v3_6", Profile::V3_6),
+        ("v3_7", Profile::V3_7),
+    ];
+
+    pub(super) fn parse(text: &str) -> Option<Profile> {
+        NAMES
+            .into_iter()
+            .find(|(name, _)| *name == text)
+            .map(|(_, profile)| profile)
+    }
+
+    pub(super) fn print(value: &Profile) -> String {
+        let found = NAMES.into_iter().find(|(_, profile)| profile == value);
+        found.map_or("latest", |(name, _)| name).into()
     }
 }

@@ -9,7 +9,7 @@ use quorate::collections::SortedMap;
 use quorate::revision::{Event, EventType};
 
 use super::client::Client;
-use super::config::RevisionExtras;
+use super::config::RevisionConfig;
 use super::watch_guarantees::{Finding, ReferenceStore};
 use super::{ELECTION, LOCK, owner};
 use crate::base::config::Config;
@@ -41,7 +41,7 @@ pub(super) struct ClientGuarantees {
 }
 
 impl ClientGuarantees {
-    pub(super) fn new(config: &Config, settings: &RevisionExtras) -> Self {
+    pub(super) fn new(config: &Config, settings: &RevisionConfig) -> Self {
         Self {
             within: settings.served_within,
             timeout: config.timeout,

@@ -7,7 +7,7 @@ use quorate::collections::SortedMap;
 
 use super::Fact;
 use super::client::Client;
-use super::config::RevisionExtras;
+use super::config::RevisionConfig;
 use super::guarantees::ClientGuarantees;
 use super::keys::Keys;
 use super::watch_guarantees::ReferenceStore;
@@ -62,7 +62,7 @@ pub(super) struct Checker {
 }
 
 impl Checker {
-    pub(super) fn new(config: &Config, settings: &RevisionExtras) -> Self {
+    pub(super) fn new(config: &Config, settings: &RevisionConfig) -> Self {
         Self {
             raft: RaftChecker::new(settings.raft.machines()),
             reference: ReferenceStore::new(config.setup.profile()),

@@ -12,7 +12,7 @@ use quorate::revision::{
 
 #[cfg(feature = "broken-rules")]
 use super::config::BrokenRevision as Broken;
-use super::config::RevisionExtras;
+use super::config::RevisionConfig;
 use super::delays::{Call, Delays};
 use super::keys::{Keys, send};
 use super::owner;
@@ -38,7 +38,7 @@ struct Watcher {
 
 #[derive(Clone, Debug)]
 pub(super) struct Member {
-    config: RevisionExtras,
+    config: RevisionConfig,
     /// The time by which a new leader extends each lease, since there may have been no leader to renew it for that
     /// long.
     extra_ms: u64,
@@ -63,7 +63,7 @@ pub(super) struct Member {
 }
 
 impl Member {
-    pub(super) fn new(node: u64, config: &Config, settings: &RevisionExtras) -> Self {
+    pub(super) fn new(node: u64, config: &Config, settings: &RevisionConfig) -> Self {
         Self {
             config: settings.clone(),
             extra_ms: 2 * settings.raft.election_ticks * config.tick / MILLISECOND,

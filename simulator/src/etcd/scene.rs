@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::action::{ClientAction, RevisionAction};
 use super::client::Client;
-use super::config::RevisionExtras;
+use super::config::RevisionConfig;
 use super::guarantees::ClientGuarantees;
 use super::invariants::Checker;
 use super::keys::Keys;
@@ -43,7 +43,7 @@ pub(crate) struct RevisionScene {
 const MIN_CLIENTS: u64 = 9;
 
 impl RevisionScene {
-    pub(crate) fn new(config: &Config, settings: &RevisionExtras) -> Self {
+    pub(crate) fn new(config: &Config, settings: &RevisionConfig) -> Self {
         let machines = 1..=settings.raft.machines();
         let clients = 1..=config.active_clients().max(MIN_CLIENTS);
         Self {

@@ -5,8 +5,8 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::action::{Change, ClientAction, RevisionAction};
-use super::config::{RevisionConfig, RevisionExtras};
-use crate::base::config::Config;
+use super::config::RevisionConfig;
+use crate::base::config::{Config, Driver};
 use crate::base::network::{Address, Rule};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::raft::action::RaftAction;
@@ -31,7 +31,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
     };
     let actions = draw.faults(&config, schedule, fault);
     // The members also serve as the disks of the ID workers.
-    config.setup.set_worst_driver(seed % 3 == 2);
+    config.driver = Driver::worst_if(seed % 3 == 2);
     Storm { config, actions }
 }
 
@@ -58,8 +58,8 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         ..defaults
     };
     let settings = match draw.one_in(4) {
-        true => settings.into(),
-        false => RevisionExtras {
+        true => settings,
+        false => RevisionConfig {
             proxy: seed % 4 == 3,
             workers: if seed % 5 == 4 { 2 } else { 0 },
             ..worst_case(draw, settings)
@@ -82,9 +82,9 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
 }
 
 /// Draws the worst behavior of members and clients, and enables the checks of the clients' guarantees.
-fn worst_case(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
+fn worst_case(draw: &mut Draw, settings: RevisionConfig) -> RevisionConfig {
     let own_session = draw.one_in(2);
-    RevisionExtras {
+    RevisionConfig {
         own_session,
         candidates: draw.pick(&[0, 2, 3]),
         refusals: !draw.one_in(4),
@@ -95,7 +95,7 @@ fn worst_case(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
         // A machine that has only a lease ID cannot detect that it was paused.
         drowsy: if own_session { 300 * MILLISECOND } else { 0 },
         served_within: 30 * SECOND,
-        ..settings.into()
+        ..settings
     }
 }
 

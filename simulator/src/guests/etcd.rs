@@ -60,10 +60,6 @@ impl EtcdConnection {
         match action {
             GuestAction::Connect(node) if guest.scene.is_up(*node) => {
                 self.front = Front::new(guest.context.config.setup.profile());
-                if guest.context.config.rules().are_old() {
-                    self.front.refuse_unknown_names();
-                    guest.shared.accounts.use_legacy_refusals();
-                }
                 guest.emit(GuestOutput::Connected(guest.number));
             }
             GuestAction::Connect(_) => return self.node_changed(guest),
@@ -221,9 +217,7 @@ impl EtcdConnection {
                 }
                 return self.front.reply(gateway_stream, reply, now / MILLISECOND);
             }
-            &Ask::Cancel(watch_id)
-                if !self.front.is_grpc() && (self.watch.is_none() || guest.context.config.rules().are_old()) =>
-            {
+            &Ask::Cancel(watch_id) if !self.front.is_grpc() && self.watch.is_none() => {
                 self.cancelled.insert(watch_id);
                 guest.close_listener(watch_id.to_be_bytes().into(), false);
                 let response = WatchResponse {

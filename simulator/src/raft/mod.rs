@@ -174,8 +174,6 @@ pub(crate) struct RaftMachine<S = Registers> {
     /// The entries that the node has output for applying and that are not applied yet.
     applies: VecDeque<Entry>,
     pace: Pace,
-    has_old_reads: bool,
-    has_old_progress: bool,
     /// The number of starts. It is mixed into the seed, so that each incarnation has different timeouts.
     starts: u64,
     soft_state: SoftState,
@@ -196,8 +194,6 @@ impl<S: Replicated> RaftMachine<S> {
             members: ConfState::default(),
             applies: VecDeque::new(),
             pace: Pace::Prompt,
-            has_old_reads: false,
-            has_old_progress: false,
             starts: 0,
             soft_state: SoftState::default(),
             hard_state: HardState::default(),

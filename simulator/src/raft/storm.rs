@@ -9,7 +9,7 @@ use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::action::RaftAction;
 use super::config::{RaftConfig, Reads};
-use crate::base::config::Config;
+use crate::base::config::{Config, Driver};
 use crate::base::message_kind::MessageKind;
 use crate::base::network::{Address, Rule};
 use crate::base::time::{MILLISECOND, SECOND, Time};
@@ -35,7 +35,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         4 => reconfigurations(&mut draw, seed),
         _ => mixed(&mut draw, seed),
     };
-    storm.config.setup.set_worst_driver(matches!(seed % 8, 2 | 3 | 4 | 6));
+    storm.config.driver = Driver::worst_if(matches!(seed % 8, 2 | 3 | 4 | 6));
     storm
 }
 

@@ -7,7 +7,6 @@ use core::fmt::Write as _;
 
 use super::keyspace::{Changes, CommandResult, Db, Impact, Table, Transfer};
 use super::{Write, write_name, write_named};
-use crate::base::rules::Rules;
 use quorate::cluster::key_slot;
 use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
@@ -51,16 +50,9 @@ const GUEST_MARKER: u8 = 0xff;
 
 impl Data {
     /// Executes a guest's command. Returns the reply and the changed keys.
-    pub(super) fn run(
-        &mut self,
-        stamp: Stamp,
-        rules: Rules,
-        resp3: bool,
-        name: &str,
-        args: &[&[u8]],
-    ) -> (CommandResult, Changes) {
+    pub(super) fn run(&mut self, stamp: Stamp, resp3: bool, name: &str, args: &[&[u8]]) -> (CommandResult, Changes) {
         let now_ms = stamp.now_ms.cast_signed();
-        let (answer, mut changed) = match Transfer::parse(name, args, stamp.database) {
+        let (answer, changed) = match Transfer::parse(name, args, stamp.database) {
             Ok(Some(transfer)) => transfer.run(&mut self.tables, now_ms),
             Ok(None) => Db::new(
                 self.tables.entry(stamp.database).or_default(),
@@ -71,14 +63,6 @@ impl Data {
             .run(name, args),
             Err(error) => (Err(error.into()), Changes::default()),
         };
-        if rules.are_old()
-            && let ("getex", [key, option, ..], Ok(value)) = (name, args, &answer)
-            && option.eq_ignore_ascii_case(b"persist")
-            && value.as_bytes().is_some()
-            && changed.is_empty()
-        {
-            changed = Changes::write(key);
-        }
         self.tables.retain(|_, table| !table.is_empty());
         if changed.impact >= Impact::Write
             && let Some(key) = changed.first()
@@ -89,11 +73,11 @@ impl Data {
     }
 
     /// Executes a guest's command on a replica. `words` are the arguments of [`GUEST_WRITE`].
-    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, words: &[T], rules: Rules) {
+    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, words: &[T]) {
         if let [stamp, name, args @ ..] = &Vec::from_iter(words.iter().map(AsRef::as_ref))[..]
             && let Ok(stamp) = saved::decode(stamp)
         {
-            drop(self.run(stamp, rules, false, &String::from_utf8_lossy(name), args));
+            drop(self.run(stamp, false, &String::from_utf8_lossy(name), args));
         }
     }
 

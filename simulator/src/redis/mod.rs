@@ -3,6 +3,7 @@
 //!
 //! It may import `base` and `scene`.
 
+mod client;
 mod data;
 pub(crate) mod gate;
 mod keyspace;
@@ -18,7 +19,6 @@ pub(crate) mod server;
 mod stale_master;
 mod tracker;
 pub(crate) mod view;
-mod whole_client;
 mod workload;
 pub(crate) mod worst_disk;
 
@@ -33,6 +33,7 @@ use quorate::resp::{Bytes, Value};
 use crate::base::network::Address;
 use crate::base::time::Time;
 use crate::scene::effects::Effects;
+pub(crate) use client::{Client, encode};
 pub(crate) use data::{Data, KeyChange};
 pub(crate) use keyspace::encode_reply;
 #[cfg(feature = "lua")]
@@ -45,8 +46,6 @@ pub(crate) use server::{Condition, Redis, Settings, Subscription, User, role_nam
 #[cfg(feature = "all-kinds")]
 pub(crate) use stale_master::missed_writes;
 pub(crate) use tracker::{WriteTracker, server};
-pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient, encode};
-pub(crate) use workload::Workload;
 
 /// The ID of a write: the client's number and the operation's serial number.
 pub(crate) type Write = u64;

@@ -7,7 +7,6 @@ use quorate::resp::Bytes;
 
 use super::data::{Data, Stamp};
 use super::{Redis, Write, keys_in};
-use crate::base::rules::Rules;
 use crate::base::time::Time;
 
 /// Returns the writes to a command's keys that `node` lacks, from each other master on which the command would have
@@ -28,7 +27,7 @@ pub(crate) fn missed_writes(servers: &[Redis], node: u64, database: u8, argv: &[
             now_ms: own.date_ms(now),
         };
         let args = Vec::from_iter(argv[1..].iter().map(|word| &word[..]));
-        let (_, changed) = Data::clone(rival.data()).run(stamp, Rules::Current, false, info.name, &args);
+        let (_, changed) = Data::clone(rival.data()).run(stamp, false, info.name, &args);
         let writes = changed.iter().flat_map(|key| rival.data().writes_to(key));
         missed.extend(writes.filter(|write| !own.data().writes().contains_key(write)));
     }

@@ -10,7 +10,6 @@ use crate::base::message_kind::MessageKind;
 use crate::base::network::{Address, Rule, Selector};
 use crate::base::random::Random;
 use crate::base::time::{MILLISECOND, Time};
-use crate::kinds::Setup;
 
 pub(crate) fn crash(node: u64) -> Fault {
     (Vec::from([Action::Crash(node)]), Some(Action::Restart(node)))
@@ -67,26 +66,19 @@ pub(crate) fn intercept(draw: &mut Draw, kinds: &[&str], rules: &[Rule], from: A
 ///
 /// - Raft: of eight seeds, one changes leaders rapidly, one reboots candidates whose disks hang, one keeps changing
 ///   members, and five mix all faults. Half set `driver worst`. None uses lease reads, which a slow clock makes stale.
-/// - Sentinel and Cluster: two seeds in five set `client whole`. Multiples of 6 set `driver worst`, and move no slots,
-///   because a node can then forget a slot that it was given, as in Redis.
+/// - Sentinel and Cluster: multiples of 6 set `driver worst`, and move no slots, because a node can then forget a
+///   slot that it was given, as in Redis.
 /// - Sentinel: the profile is `strict`, and faults start after discovery. Every twelfth seed adds a stalled disk, host
 ///   names, slow loading and transactions.
-/// - Cluster: every twelfth seed repairs after each crash or pause. From seed 25 on, every fourth aims at slot moves,
+/// - Cluster: every twelfth seed repairs after each crash or pause. Every fourth aims at slot moves,
 ///   and crashes the administrator too.
-/// - etcd: three seeds in four use [`RevisionExtras`](crate::RevisionExtras).
+/// - etcd: three seeds in four have the faults of real members, and check the clients' guarantees.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storm {
     /// The settings of the world.
     pub config: Config,
     /// The actions with their times, in order. An action that is not possible at its time is skipped.
     pub actions: Vec<(Time, Action)>,
-}
-
-/// Gives two seeds in five the complete Redis client. The others test the router or discovery alone.
-pub(crate) fn choose_redis_client(config: &mut Config) {
-    if config.seed % 5 >= 3 {
-        config.setup = Setup::WholeClients(config.setup.clone().into());
-    }
 }
 
 /// The actions that start a fault, and the action that ends it.

@@ -3,14 +3,17 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::client::{self, Servers};
+use quorate::cluster::Address;
 use quorate::sentinel::Profile;
 
+use super::{SENTINEL_PORT, group_name};
 use crate::base::config::Config;
 use crate::base::error::Error;
 use crate::base::settings::{number, settings, time};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::kinds::Setup;
-use crate::redis::Settings;
+use crate::redis::{Settings, host};
 
 /// A safety rule of sentinels or servers that can be broken on purpose, to show which invariant depends on it.
 #[cfg(feature = "broken-rules")]
@@ -74,8 +77,6 @@ settings! {
         "save-every" save_every: Time, time = SECOND;
         /// `repl-diskless-sync-delay`: how long a master waits for more replicas before it starts a full sync.
         "sync-delay" sync_delay: Time, time = 5 * SECOND;
-        /// How long clients trust their connection before they ask the sentinels for the master again.
-        "check-every" check_every: Time, time = 10 * SECOND;
         /// `info-period`: the interval at which sentinels send `INFO`.
         "info-period" info_period: Time, time = 10 * SECOND;
         /// `ping-period`: the interval at which sentinels send `PING`.
@@ -109,7 +110,6 @@ impl SentinelConfig {
         let times = [
             self.down_after,
             self.failover_timeout,
-            self.check_every,
             self.info_period,
             self.ping_period,
             self.ask_period,
@@ -134,7 +134,7 @@ impl SentinelConfig {
             .iter()
             .any(|time| !(MILLISECOND..=crate::base::config::MAX_TIME).contains(time))
         {
-            "periods of sentinels and clients must be at least 1ms and at most an hour"
+            "periods of sentinels must be at least 1ms and at most an hour"
         } else if self.save_every != 0 && self.save_every < 10 * MILLISECOND {
             "save-every must be 0s or at least 10ms"
         } else {
@@ -158,6 +158,18 @@ impl SentinelConfig {
         group * self.servers + 1
     }
 
+    /// Returns the settings of client `id`. Each client lists another sentinel first.
+    pub(super) fn client(&self, id: u64) -> client::Config {
+        let first = self.all_servers() + 1;
+        let nodes = (0..self.sentinels).map(|index| first + (index + id - 1) % self.sentinels);
+        let mut config = client::Config::default();
+        config.servers = Servers::Sentinels {
+            name: group_name((id - 1) % self.groups),
+            sentinels: nodes.map(|node| Address::new(host(node), SENTINEL_PORT)).collect(),
+        };
+        config
+    }
+
     /// Returns the settings of server `id`.
     pub(super) fn server(&self, id: u64, world: &Config) -> Settings {
         let index = usize::try_from((id - 1) % self.servers).unwrap_or(usize::MAX);
@@ -172,7 +184,6 @@ impl SentinelConfig {
                 seed: world.seed,
                 ..quorate::replication::Config::default()
             },
-            rules: world.rules(),
             save_every: self.save_every,
             founder: master,
             follows: (id != master).then_some(master),

@@ -100,7 +100,7 @@ impl SentinelMachine {
             process: None,
             lines: Vec::new(),
             writing: VecDeque::new(),
-            worst_disk: config.setup.has_worst_driver().then(|| WorstDisk::new(config.seed, id)),
+            worst_disk: config.has_worst_driver().then(|| WorstDisk::new(config.seed, id)),
             fault_free: None,
             voted: SortedMap::new(),
             starts: 0,

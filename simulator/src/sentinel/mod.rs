@@ -4,7 +4,6 @@
 //! It may import `redis`, and what that may.
 
 pub(crate) mod action;
-mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
 mod fault_free;

@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use quorate::resp::{Bytes, Value};
 
 use super::action::SentinelAction;
-use super::client::Client;
 use super::config::SentinelConfig;
 use super::group_name;
 use super::invariants::Checker;
@@ -19,7 +18,7 @@ use crate::base::network::Address;
 use crate::base::random::Random;
 use crate::base::time::Time;
 use crate::kinds::{Deed, Payload, StateView};
-use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
+use crate::redis::{Client, Redis, text};
 use crate::scene::effects::Effects;
 use crate::scene::invariant::Violations;
 use crate::scene::operation::{Op, Operation};
@@ -30,7 +29,7 @@ use crate::scene::{Context, Scene};
 pub(crate) struct SentinelScene {
     pub(super) servers: Vec<Redis>,
     pub(super) sentinels: Vec<SentinelMachine>,
-    pub(super) clients: Vec<AnyClient<Client>>,
+    pub(super) clients: Vec<Client>,
     pub(super) history: Vec<Operation>,
     pub(super) checker: Checker,
     /// The time of the last input.
@@ -48,8 +47,7 @@ enum Machine<'a> {
 }
 
 impl SentinelScene {
-    /// Creates the scene. `whole` selects the real client (`client whole`).
-    pub(crate) fn new(config: &Config, settings: &SentinelConfig, whole: bool) -> Self {
+    pub(crate) fn new(config: &Config, settings: &SentinelConfig) -> Self {
         let servers = settings.all_servers();
         Self {
             servers: (1..=servers)
@@ -59,12 +57,7 @@ impl SentinelScene {
                 .map(|id| SentinelMachine::new(id, config, settings))
                 .collect(),
             clients: (1..=config.clients.max(MIN_CLIENTS))
-                .map(|id| match whole {
-                    true => {
-                        AnyClient::Whole(WholeClient::new(id, config, super::client::sentinels(id, settings)).into())
-                    }
-                    false => AnyClient::Parts(Client::new(id, config, settings)),
-                })
+                .map(|id| Client::new(id, config, settings.client(id)))
                 .collect(),
             history: Vec::new(),
             checker: Checker::new(),
@@ -245,7 +238,7 @@ impl Scene for SentinelScene {
     }
 
     fn stop_clients(&mut self) {
-        self.clients.iter_mut().for_each(RedisClient::stop);
+        self.clients.iter_mut().for_each(Client::stop);
     }
 
     fn check_action(&self, deed: &Deed) -> Result<(), Error> {

@@ -9,7 +9,7 @@ use quorate::sentinel::Profile;
 
 use super::action::SentinelAction;
 use super::config::SentinelConfig;
-use crate::base::config::Config;
+use crate::base::config::{Config, Driver};
 use crate::base::network::{Address, Rule};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::kinds::Setup;
@@ -44,8 +44,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         actions.extend(deployment(&mut draw, &config));
         actions.shared_sort_by_key(|(at, _)| *at);
     }
-    crate::scene::faults::choose_redis_client(&mut config);
-    config.setup.set_worst_driver(seed.is_multiple_of(6));
+    config.driver = Driver::worst_if(seed.is_multiple_of(6));
     Storm { config, actions }
 }
 
@@ -112,7 +111,6 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         priorities: draw.pick(&[Vec::from([100]), Vec::from([100, 50, 100]), Vec::from([100, 0, 100])]),
         save_every: draw.pick(&[0, 100 * MILLISECOND, SECOND]),
         sync_delay: draw.pick(&[0, SECOND]),
-        check_every: draw.pick(&[2 * SECOND, 10 * SECOND]),
         info_period: draw.pick(&[1_000, 2_000]) * MILLISECOND,
         ping_period: draw.pick(&[200, 500]) * MILLISECOND,
         ask_period: draw.pick(&[200, 1_000]) * MILLISECOND,

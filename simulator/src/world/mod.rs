@@ -23,7 +23,6 @@ use crate::base::error::Error;
 use crate::base::event::Event;
 use crate::base::message_kind::MessageKind;
 use crate::base::network::Address;
-use crate::base::rules;
 use crate::base::time::{Time, print_time};
 use crate::engine::Engine;
 use crate::engine::recorder::Recorder;
@@ -140,19 +139,12 @@ impl World {
 
     /// Creates a watched world from a script. Call [`run`](Self::run) to execute the script's steps.
     ///
-    /// A saved run keeps its version of the [rules](Self::rules). Any other script that has steps runs under version 3,
-    /// unless it has the setting `rules`.
-    ///
     /// # Errors
     /// [`Error::Script`], with the line number; [`Error::InvalidConfig`]; [`Error::BrokenRulesAbsent`] if the script
     /// breaks a rule and the feature `broken-rules` is off.
     pub fn from_script(text: &str) -> Result<Self, Error> {
         let script = Script::parse(text)?;
-        let mut config = script.config.clone();
-        config.setup.set_rules(script.rules());
-        let mut world = Self::watched(config, true)?;
-        // Programs match on the setup, so it has only the settings that the script names.
-        world.config = script.config.clone();
+        let mut world = Self::watched(script.config.clone(), true)?;
         world.run = Some(Run::new(script));
         Ok(world)
     }
@@ -182,6 +174,18 @@ impl World {
             self.step_by(at);
         }
         self.queue_paused_inputs(at);
+        self.engine.skip_to(at);
+    }
+
+    /// Runs until the time `at`. Of the events that are due then, it processes no more than make `events` in all.
+    ///
+    /// The time decides, so that a run which has other events than when it was saved keeps the times of its actions.
+    pub(crate) fn run_until_event(&mut self, at: Time, events: u64) {
+        while let Some(next) = self.next_moment().map(|next| next.max(self.now()))
+            && (next < at || next == at && self.engine.events < events)
+        {
+            self.step_by(next);
+        }
         self.engine.skip_to(at);
     }
 
@@ -240,11 +244,6 @@ impl World {
     /// Returns the report for the script's lines that have run so far.
     pub fn report(&self) -> Report {
         self.run.as_ref().map(|run| run.report(self)).unwrap_or_default()
-    }
-
-    /// Returns the sentence with which a report says that this world has old [rules](Self::rules), if it has.
-    pub fn rules_notice(&self) -> Option<String> {
-        rules::notice(self.rules())
     }
 
     /// Returns whether no event is due at the current time.
@@ -466,12 +465,6 @@ impl World {
         &self.config
     }
 
-    /// Returns the version of the world's rules. Only [`RULES_VERSION`](crate::RULES_VERSION) runs the machines as
-    /// today's drivers do.
-    pub fn rules(&self) -> u32 {
-        self.engine.config.setup.rules()
-    }
-
     /// Returns the virtual time, in microseconds since the world began.
     pub fn now(&self) -> Time {
         self.engine.now
@@ -581,8 +574,8 @@ impl World {
 
     /// Returns the script that leads to this moment.
     ///
-    /// Its last line records the version of the rules and the state hash. If the unedited script later
-    /// ends in another state, the [`Report`] has a failure for it.
+    /// Its last line records the state hash. If the unedited script later ends in another state, the [`Report`] has a
+    /// failure for it.
     ///
     /// A world that was [created from a script](Self::from_script) and has not advanced since returns that script, so
     /// that loading and saving loses nothing.
@@ -630,7 +623,7 @@ impl World {
         }
         let end = print_moment(self.engine.now, self.engine.events, self.is_settled());
         script += &format!("at {end}");
-        let stamp = Stamp::new(&script, self.rules(), self.state_hash());
+        let stamp = Stamp::new(&script, self.state_hash());
         script + &format!("{stamp}\n")
     }
 }

@@ -62,7 +62,6 @@ class Settings:
             tls=self._tls is not None,
             sentinel_tls=self._sentinel_tls is not None,
             credential_provider=self.provider is not None,
-            explains_timeouts=True,
         )
         if self.address_map is not None and machine.first_address.port == 0:
             raise ClientError("address_map does not apply to a Unix socket", "invalid_argument")

@@ -141,8 +141,7 @@ class Report:  # {@core quorate_simulator::Report} `str(report)` has one line fo
     events: int  # {@core}
     """The number of events processed by the end."""
     _text: str = field(default="", repr=False, compare=False)
-    notice: str | None = field(default=None, compare=False)
-    """A sentence that says so, if the run used old rules."""
+    notice: str | None = field(default=None, compare=False)  # {@core}
 
     def __str__(self) -> str:
         return self._text
@@ -637,10 +636,17 @@ processed before it.
 
 def again(script: str) -> World:
     """Restores a pickled world by replaying its script. Existing pickles refer to this function by name."""
+    import warnings
+
     from .. import _quorate
 
     world = _quorate.World.from_script(script)
-    world.run()
+    report = world.run()
+    # A violation has no line. It belongs to the world, and does not show that the replay differs.
+    reasons = [failure.text for failure in report.failures if failure.line]
+    if reasons or (report.notice and report.ok):
+        reasons += [report.notice] if report.notice else []
+        warnings.warn(f"the unpickled world may differ from the pickled one: {'; '.join(reasons)}", RuntimeWarning, stacklevel=2)
     return world
 
 

@@ -13,7 +13,7 @@ use crate::client::connections::connection::{Connection, Purpose, earlier};
 use crate::client::connections::pending_outputs::{Outbox, Queued};
 use crate::client::connections::pool::Connections;
 use crate::client::reports::error::Error;
-use crate::client::settings::config::{Config, Servers};
+use crate::client::settings::config::{Config, LOOKUP_INTERVAL_MS, Servers};
 use crate::cluster::{Address, MergeError, PlanError, RouteError, Router, RouterConfig, SlotMap};
 use crate::command::{Binding, CommandName};
 use crate::resp::{Value, with_slices, write_command};
@@ -42,7 +42,7 @@ impl Cluster {
             reads: config.reads.clone(),
             retry_writes: config.retry_writes,
             seed: config.seed,
-            refresh_every_ms: config.recovery.map_interval_ms,
+            refresh_every_ms: LOOKUP_INTERVAL_MS,
             // Retries are limited only by the request's deadline.
             max_retries: u32::MAX - 1,
             ..defaults
@@ -179,7 +179,7 @@ impl Cluster {
             .then(|| self.routed.router().direct_node(argv, pending.needs_primary()))
             .flatten();
         let Some(index) = node.and_then(|node| connections.existing_node(node, false)) else {
-            let is_map_old = config.recovery.confirms_broadcasts && !self.topology.is_recent(now);
+            let is_map_old = !self.topology.is_recent(now);
             self.submit(pending, command_size(argv), connections, now, |router| {
                 let request = match pending.needs_primary() {
                     true => router.submit_to_primary(argv, now),
@@ -329,14 +329,14 @@ impl Cluster {
                 self.with_node_failure(config, now, Error::Cluster(RouteError::TimedOut))
             }
             RouteError::TimedOut => self.with_node_failure(config, now, Error::Cluster(error)),
-            RouteError::Unknown if is_late && config.names_causes => Error::write_timed_out(pending.name),
+            RouteError::Unknown if is_late => Error::write_timed_out(pending.name),
             RouteError::Merge(MergeError::Failed { ref failed, .. }) => {
                 let cause = match failed.iter().find_map(|part| part.error.as_ref()?.as_bytes()) {
                     Some(text) => String::from_utf8_lossy(text).into_owned(),
                     None if is_late => "a node did not answer in time".into(),
                     None => "the connection to a node was lost".into(),
                 };
-                config.with_cause(Error::Cluster(error), Some(cause))
+                Error::Cluster(error).caused_by(cause)
             }
             error => Error::Cluster(error),
         }
@@ -353,7 +353,7 @@ impl Cluster {
         let window = config.connect_timeout_ms.saturating_add(2_000);
         let failure = self.last_failure.clone();
         let failure = failure.filter(|(at, _)| now.saturating_sub(*at) <= window);
-        config.with_cause(error, failure.map(|(_, cause)| cause))
+        error.with_cause(failure.map(|(_, cause)| cause))
     }
 }
 

@@ -353,7 +353,7 @@ impl Connection {
             self.last_failure = Some(explain_tls_failure(self.last_failure.as_deref()));
         }
         let is_dropped = self.is_established() && self.queue.has_in_flight();
-        self.peer_closes += u32::from(is_dropped && self.peer_closes < config.recovery.max_peer_closes);
+        self.peer_closes = self.peer_closes.saturating_add(u32::from(is_dropped));
         closed_on_hello && self.skips_hello
     }
 

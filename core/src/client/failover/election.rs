@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{PendingRequest, RequestKind};
 use crate::client::context::Context;
-use crate::client::settings::recovery::LOOKUP_INTERVAL_MS;
+use crate::client::settings::config::LOOKUP_INTERVAL_MS;
 use crate::cluster::{Address, SlotMap};
 use crate::resp::View;
 
@@ -94,7 +94,7 @@ impl Election {
         let has_replica = || cx.map().is_some_and(|map| replica_of(map, node, 0).is_some());
         match &mut self.0 {
             Some(watch) if watch.primary == *node => watch.until = until,
-            None if cx.config.recovery.follows_elections && has_replica() => {
+            None if has_replica() => {
                 self.0 = Some(Watch {
                     primary: node.clone(),
                     until,

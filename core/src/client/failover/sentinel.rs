@@ -14,7 +14,7 @@ use crate::client::context::Context;
 use crate::client::credentials::NO_ANSWER_YET;
 use crate::client::reports::error::Error;
 use crate::client::reports::events::{Event, EventKind, Level};
-use crate::client::settings::config::{Config, Servers};
+use crate::client::settings::config::{Config, LOOKUP_INTERVAL_MS, Servers};
 use crate::cluster::Address;
 use crate::collections::SortedMap;
 use crate::resp::Value;
@@ -62,12 +62,10 @@ impl Sentinels {
         settings.node_timeout_ms = settings.sentinel_timeout_ms.saturating_mul(2);
         let (backoff_ms, max_backoff_ms) = config.changed_backoff();
         settings.backoff_ms = backoff_ms.map_or(settings.backoff_ms, |ms| millis(ms.max(1)));
-        settings.max_backoff_ms = millis(max_backoff_ms.unwrap_or(config.recovery.sentinel_interval_ms));
+        settings.max_backoff_ms = millis(max_backoff_ms.unwrap_or(LOOKUP_INTERVAL_MS));
         let mut discovery = Discovery::new(settings).ok()?;
         discovery.set_first_turn(config.seed as u32);
-        if config.recovery.follows_elections {
-            discovery.follow_promotions();
-        }
+        discovery.follow_promotions();
         Some(Self {
             discovery,
             name: name.clone(),
@@ -298,8 +296,7 @@ impl Sentinels {
                 .or(self.at_servers.last_cause.as_ref()),
         };
         let (name, failure) = (self.name.clone(), failure.into());
-        self.config
-            .with_cause(Error::NoMaster { name, failure }, cause.cloned())
+        Error::NoMaster { name, failure }.with_cause(cause.cloned())
     }
 
     /// Returns the error that a connection waiting for discovery would get if discovery gave up now, or `None` if no

@@ -138,7 +138,6 @@ impl Client {
         let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
             && !is_final
             && !self.provider.is_unanswered
-            && self.config.recovery.awaits_first_failover
             && !matches!(self.connections[index].purpose, Purpose::Session(_));
         let error = sentinels.take_error(failure);
         if matches!(error, Error::Refused { .. }) {

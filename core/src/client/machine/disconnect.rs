@@ -187,7 +187,7 @@ impl Client {
         {
             let error = Error::unknown(first.name, connection.address.clone());
             let cause = "the server answers PING, and may be a proxy that does not support the command";
-            self.fail_all(index, &self.config.with_cause(error, Some(cause.into())));
+            self.fail_all(index, &error.caused_by(cause.into()));
         }
     }
 
@@ -236,10 +236,10 @@ impl Client {
                 _ if was_sent => Error::unknown(pending.name, address),
                 _ if is_session && will_reconnect => {
                     let cause = if was_established { None } else { cause.clone() };
-                    self.config.with_cause(Error::SessionLost(address), cause)
+                    Error::SessionLost(address).with_cause(cause)
                 }
                 Some(error) => error.clone(),
-                None => self.config.with_cause(Error::Unreachable(address), cause.clone()),
+                None => Error::Unreachable(address).with_cause(cause.clone()),
             };
             self.fail(&pending, error);
         }

@@ -29,10 +29,7 @@ impl Client {
             Some(Error::Refused { .. }) => return self.outages.end(&target),
             Some(error) => error.clone(),
             None if connection.is_established() || tries_resp2 || !(old.is_closed || old.has_failed) => return,
-            None => self.config.with_cause(
-                Error::Unreachable(connection.address.clone()),
-                connection.last_failure.clone(),
-            ),
+            None => Error::Unreachable(connection.address.clone()).with_cause(connection.last_failure.clone()),
         };
         self.outages.begin(target, error, connection.opened_at, self.now);
     }

@@ -145,7 +145,7 @@ impl Client {
     pub(super) fn send_ping(&mut self, index: usize) {
         let ping = PendingRequest {
             // A write behind it would be in doubt if the connection is dead.
-            is_fence: self.config.recovery.keeps_silent_writes && !self.connections[index].is_subscriber(),
+            is_fence: !self.connections[index].is_subscriber(),
             ..PendingRequest::internal(RequestKind::Ping)
         };
         self.push(index, ping, |buffer| write_command(&[b"PING"], buffer));

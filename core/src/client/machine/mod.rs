@@ -5,7 +5,6 @@ mod connect;
 mod disconnect;
 mod fail_fast;
 mod health;
-mod legacy;
 mod poll;
 mod prefixed;
 mod replies;
@@ -84,18 +83,11 @@ impl Client {
     /// Creates a client. It connects when the first command is submitted.
     ///
     /// Pass a random number as `seed`, so that clients do not reconnect in step or choose the same replica. A
-    /// [`Config::seed`] other than 0 takes its place. Errors [name their causes](Error::WithCause).
-    pub fn with_seed(config: Config, seed: u64) -> Self {
-        Self::from_config(config.for_driver(seed))
-    }
-
-    /// Creates a client with exactly these settings. By default its errors name no causes, and its seed is 0.
-    #[deprecated(note = "all such clients share a seed, and their errors name no causes; use `Client::with_seed`")]
-    pub fn new(config: Config) -> Self {
-        Self::from_config(config)
-    }
-
-    fn from_config(config: Config) -> Self {
+    /// [`Config::seed`] other than 0 takes its place.
+    pub fn with_seed(mut config: Config, seed: u64) -> Self {
+        if config.seed == 0 {
+            config.seed = seed;
+        }
         Self {
             now: 0,
             random: Random::new(config.seed),
@@ -196,7 +188,7 @@ impl Client {
     }
 
     /// Reports a failed or closed connection like [`closed`](Self::closed), with the operating system's or TLS
-    /// library's error message. With [`Config::names_causes`], errors include `cause`. `now` is in milliseconds.
+    /// library's error message. Errors include `cause`. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownLink`] if the connection is unknown or already closed.

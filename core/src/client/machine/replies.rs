@@ -426,7 +426,7 @@ impl Client {
         let address = self.connections[index].address.clone();
         // One new connection may lead to the new primary.
         if self.config.fail_fast && (tries > 0 || !must_reconnect) && !self.connections[index].is_subscriber() {
-            let error = self.config.with_cause(Error::Unreachable(address), cause);
+            let error = Error::Unreachable(address).with_cause(cause);
             return commands
                 .iter()
                 .for_each(|(pending, _)| self.fail(pending, error.clone()));

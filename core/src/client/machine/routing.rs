@@ -76,12 +76,7 @@ impl Client {
 
     /// Takes a request's unsent commands out of their nodes' queues. Cancel the request afterwards.
     pub(super) fn withdraw_sends(&mut self, request: u64) {
-        let cluster = if self.config.recovery.withdraws_sends {
-            self.cluster.as_mut()
-        } else {
-            None
-        };
-        if let Some(cluster) = cluster {
+        if let Some(cluster) = &mut self.cluster {
             cluster.withdraw_sends(request, &mut self.connections);
         }
     }
@@ -169,9 +164,7 @@ impl Client {
                         if is_timeout {
                             error = self.record_timeout(None, &pending, error);
                             // The node may have been replaced long before its silence counts as a failure.
-                            if self.config.recovery.refreshes_map_on_timeout {
-                                self.refresh_map();
-                            }
+                            self.refresh_map();
                         }
                         self.fail_routed(&pending, error);
                     }
@@ -383,7 +376,6 @@ impl Client {
             self.connections.drain_node(node);
         }
         if !replaced.is_empty()
-            && self.config.recovery.follows_elections
             && let Some(cluster) = &mut self.cluster
         {
             cluster.routed.router_mut().end_backoff(self.now);

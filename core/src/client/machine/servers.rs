@@ -11,6 +11,7 @@ use crate::client::connections::command_queue::INTERNAL;
 use crate::client::connections::connection::{Connection, Purpose, State};
 use crate::client::context::context;
 use crate::client::failover::sentinel::millis;
+use crate::client::settings::config::SUSPECT_AFTER_MS;
 use crate::client::timeouts::timers::GRACE_MS;
 use crate::cluster::Address;
 
@@ -85,7 +86,7 @@ impl Client {
             }
         }
         // A network that has dropped one connection has often dropped all. Each would cost its next caller the same wait.
-        if self.config.recovery.keeps_silent_writes && self.connections[index].is_established() {
+        if self.connections[index].is_established() {
             for other in self
                 .connections
                 .indexes(|other| other.is_reusable() && other.queue.is_empty())
@@ -166,7 +167,7 @@ impl Client {
         // A primary that is alive unblocks its clients with a redirect, once it has learned of the failover.
         let blocked_grace_ms = match all.iter().any(is_suspected) {
             true => GRACE_MS,
-            false => self.config.recovery.suspect_after_ms.unwrap_or(GRACE_MS),
+            false => SUSPECT_AFTER_MS,
         };
         for index in all {
             self.leave(index, blocked_grace_ms);

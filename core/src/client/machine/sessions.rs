@@ -48,8 +48,7 @@ impl Client {
         match traits.instead {
             None => _ = self.check(&argv)?,
             Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
-            Some((name, _)) if self.config.names_causes => return Err(Error::changes_session(name)),
-            Some((name, instead)) => return Err(Error::changes_connection(name, instead)),
+            Some((name, _)) => return Err(Error::changes_session(name)),
         }
         let pending = PendingRequest {
             is_idempotent: false,

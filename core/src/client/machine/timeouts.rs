@@ -108,7 +108,7 @@ impl Client {
             if pending.deadline <= now {
                 let connection = &self.connections[index];
                 let error = Error::timed_out(pending.name, connection.address.clone(), false);
-                let error = self.config.with_cause(error, connection.retries.cause.clone());
+                let error = error.with_cause(connection.retries.cause.clone());
                 self.time_out(index, &pending, error);
             } else if pending.kind != RequestKind::Resubscribe || is_subscribed(&self.connections[index], &bytes) {
                 self.push_bytes(index, pending, &bytes);
@@ -168,7 +168,7 @@ impl Client {
 
     fn timeout_error(&self, index: usize, pending: &PendingRequest, is_sent: bool) -> Error {
         let connection = &self.connections[index];
-        let may_have_run = is_sent || (pending.may_have_run && self.config.names_causes);
+        let may_have_run = is_sent || pending.may_have_run;
         let error = Error::timed_out(pending.name, connection.address.clone(), may_have_run);
         let cause = match self
             .sentinels
@@ -176,7 +176,7 @@ impl Client {
             .and_then(|sentinels| sentinels.pending_error(index))
         {
             // The address is still that of a sentinel.
-            Some(error) if !self.connections.was_connected && self.config.names_causes => return error,
+            Some(error) if !self.connections.was_connected => return error,
             Some(error) => Some(error.to_string()),
             None if pending.may_have_run && connection.peer_closes > 1 => Some(format!(
                 "the server closed the connection {} times instead; the reply may exceed its \
@@ -186,7 +186,7 @@ impl Client {
             None if is_sent => None,
             None => connection.last_failure.clone(),
         };
-        self.config.with_cause(error, cause)
+        error.with_cause(cause)
     }
 
     fn handle_silence(&mut self, index: usize) {

@@ -2,7 +2,6 @@
 
 use alloc::boxed::Box;
 use alloc::string::String;
-use core::fmt;
 
 use crate::cluster::{Address, RouteError};
 use crate::command::Instead;
@@ -71,7 +70,7 @@ pub enum Error {
         /// The server's address.
         address: Address,
     },
-    /// A session has lost its watched keys, because its connection was lost or its slot has moved. Nothing was sent.
+    /// A session has lost its watched keys, because its connection was lost. Nothing was sent.
     #[error("the session on {0} was lost, along with its watched keys; start a new session")]
     SessionLost(Address),
     /// The server sent invalid RESP.
@@ -100,12 +99,10 @@ pub enum Error {
     )]
     OutOfOrder,
     /// A write to a cluster got no reply by its deadline, and may have run. The code is `unknown_outcome`, since in a
-    /// cluster `timed_out` means that nothing ran. Requires
-    /// [`Config::names_causes`](crate::client::Config::names_causes).
+    /// cluster `timed_out` means that nothing ran.
     #[error("the cluster did not answer {0} in time, and the command may have run")]
     WriteTimedOut(String),
-    /// The command would permanently change the state of a session's connection. Requires
-    /// [`Config::names_causes`](crate::client::Config::names_causes).
+    /// The command would permanently change the state of a session's connection.
     #[error("{0} is refused in a session too, because it changes a connection that later callers reuse")]
     ChangesSession(String),
     /// A command of a pipeline failed after others may have run.
@@ -115,8 +112,7 @@ pub enum Error {
     /// run.
     #[error("{0}; an earlier attempt may have run")]
     Resent(Box<Error>),
-    /// An error together with its underlying cause. Requires
-    /// [`Config::names_causes`](crate::client::Config::names_causes).
+    /// An error together with its underlying cause.
     #[error("{error}: {cause}")]
     WithCause {
         /// The wrapped error, which determines the error code.
@@ -153,6 +149,15 @@ pub enum Error {
         "key_prefix cannot be applied to {0}, because its keys are not known; check its arguments, or use a client without a prefix"
     )]
     UnknownKeys(String),
+    /// A session has lost its watched keys, because their slot has moved or is moving. Nothing was sent. The code is
+    /// `session_lost`.
+    #[error("the session on {address} was lost, along with its watched keys; start a new session: {moved}")]
+    SessionMoved {
+        /// The address of the session's node.
+        address: Address,
+        /// What has happened to the slot.
+        moved: MovedSlot,
+    },
 }
 
 impl Error {
@@ -174,6 +179,13 @@ impl Error {
     pub(crate) fn caused_by(self, cause: String) -> Self {
         let error = Box::new(self);
         Self::WithCause { error, cause }
+    }
+
+    pub(crate) fn with_cause(self, cause: Option<String>) -> Self {
+        match cause {
+            Some(cause) => self.caused_by(cause),
+            None => self,
+        }
     }
 
     pub(crate) fn unknown(name: &str, address: Address) -> Self {
@@ -215,7 +227,7 @@ impl Error {
             | Self::WriteTimedOut(_)
             | Self::Unconfirmed(_) => "unknown_outcome",
             Self::Pipeline(error) | Self::Resent(error) | Self::WithCause { error, .. } => error.code(),
-            Self::SessionLost(_) => "session_lost",
+            Self::SessionLost(_) | Self::SessionMoved { .. } => "session_lost",
             Self::Protocol { .. } => "protocol_error",
             Self::UnknownLink(_) => "unknown_link",
             Self::UnknownSession(_) => "unknown_session",
@@ -231,13 +243,6 @@ impl Error {
             Self::Pipeline(error) | Self::Resent(error) => error.cause_text(),
             _ => None,
         }
-    }
-
-    /// Returns whether a session was lost because its slot has moved, and not because its server was unreachable.
-    #[doc(hidden)]
-    pub fn is_slot_move(&self) -> bool {
-        matches!(self, Self::WithCause { error, cause }
-            if matches!(**error, Self::SessionLost(_)) && cause.starts_with(SlotMove::PREFIX))
     }
 
     /// Returns whether the command may have run. If not, it is safe to submit again.
@@ -261,30 +266,33 @@ impl Error {
     }
 }
 
-/// The cause of [`Error::SessionLost`] in a cluster whose nodes all answer.
-pub(crate) enum SlotMove {
-    /// The session's slot is migrating, and the session has keys on both nodes.
-    Split { slot: u16 },
+/// What has happened to the slot of a session that ends with [`Error::SessionMoved`].
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[non_exhaustive]
+pub enum MovedSlot {
+    /// The slot is migrating, and the session has keys on both nodes.
+    #[error("slot {slot} is migrating; WATCH all of the transaction's keys first")]
+    Split {
+        /// The hash slot.
+        slot: u16,
+    },
     /// A node has answered `ASK`.
-    Migrating { slot: u16, to: Address },
+    #[error("slot {slot} is migrating to {to}")]
+    Migrating {
+        /// The hash slot.
+        slot: u16,
+        /// The node that imports it.
+        to: Address,
+    },
     /// A node has answered `MOVED`.
-    Moved { slot: u16, to: Address },
-}
-
-impl SlotMove {
-    /// The released `Error` carries a cause only as text, so this prefix marks a move.
-    const PREFIX: &str = "slot ";
-}
-
-impl fmt::Display for SlotMove {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(Self::PREFIX)?;
-        match self {
-            Self::Split { slot } => write!(f, "{slot} is migrating; WATCH all of the transaction's keys first"),
-            Self::Migrating { slot, to } => write!(f, "{slot} is migrating to {to}"),
-            Self::Moved { slot, to } => write!(f, "{slot} belongs to {to}"),
-        }
-    }
+    #[error("slot {slot} belongs to {to}")]
+    Moved {
+        /// The hash slot.
+        slot: u16,
+        /// Its owner.
+        to: Address,
+    },
 }
 
 /// Returns a command's name in upper case, for error messages.

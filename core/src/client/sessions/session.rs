@@ -1,6 +1,5 @@
 //! Sessions: a connection reserved for one caller, on which `WATCH`, `MULTI` and `EXEC` are sent unchanged.
 
-use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
@@ -8,7 +7,7 @@ use crate::client::connections::connection::{Connection, Purpose, State};
 use crate::client::connections::pending_outputs::{Queued, UNBOUNDED};
 use crate::client::connections::pool::Connections;
 use crate::client::context::Context;
-use crate::client::reports::error::{Error, SlotMove};
+use crate::client::reports::error::{Error, MovedSlot};
 use crate::client::waits::shared::SharedWaits;
 use crate::cluster::{Address, Redirect, key_slot};
 use crate::collections::SortedMap;
@@ -402,7 +401,7 @@ impl Sessions {
         let asking = if session.state.is_broken { None } else { asking };
         let Some(asking) = asking else {
             let slot = cx.connections[index].slot.unwrap_or(0);
-            return self.fail_moved(cx, index, &pending, &SlotMove::Split { slot });
+            return self.fail_moved(cx, index, &pending, MovedSlot::Split { slot });
         };
         let prefix = [("ASKING", asking), ("MULTI", follows_multi)]
             .into_iter()
@@ -455,11 +454,11 @@ impl Sessions {
         if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || is_late || session.moved.is_some())
         {
             let cause = if is_ask {
-                SlotMove::Migrating { slot, to: address }
+                MovedSlot::Migrating { slot, to: address }
             } else {
-                SlotMove::Moved { slot, to: address }
+                MovedSlot::Moved { slot, to: address }
             };
-            return self.fail_moved(cx, index, &first, &cause);
+            return self.fail_moved(cx, index, &first, cause);
         }
         commands.extend(connection.queue.take_unsent());
         if first.skip > 0 || !is_intact {
@@ -493,11 +492,9 @@ impl Sessions {
         }
     }
 
-    fn fail_moved(&mut self, cx: &mut Context<'_>, index: usize, pending: &PendingRequest, cause: &SlotMove) {
-        let error = cx.config.with_cause(
-            Error::SessionLost(cx.connections[index].address.clone()),
-            Some(cause.to_string()),
-        );
+    fn fail_moved(&mut self, cx: &mut Context<'_>, index: usize, pending: &PendingRequest, moved: MovedSlot) {
+        let address = cx.connections[index].address.clone();
+        let error = Error::SessionMoved { address, moved };
         cx.outbox.fail(pending, error.clone());
         self.end_with(cx, index, &error);
     }

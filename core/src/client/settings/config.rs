@@ -5,13 +5,16 @@ use alloc::vec::Vec;
 
 use super::address_map::AddressMapping;
 use super::endpoint_type::EndpointType;
-use super::recovery::Recovery;
 use super::url::UrlError;
-use crate::client::reports::error::Error;
 use crate::cluster::{Address, ReadPolicy};
 use crate::command::{CommandTraits, Instead, Waits};
 use crate::resp::Limits;
 use crate::secrets::debug_without_secrets;
+
+/// The milliseconds between two lookups of the primary while it fails, at sentinels or in a cluster's slot map.
+pub(crate) const LOOKUP_INTERVAL_MS: u64 = 400;
+/// The milliseconds without a reply after which the client checks whether a server was replaced.
+pub(crate) const SUSPECT_AFTER_MS: u64 = 1_000;
 
 const DEFAULT_TIMEOUT_MS: u64 = 60_000;
 const DEFAULT_BACKOFF_MS: u64 = 8;
@@ -102,13 +105,9 @@ pub struct Config {
     pub silence_ms: u64,
     /// Whether a maintenance notice extends `timeout_ms`. That is the meaning of redis-py's `socket_timeout`.
     pub(crate) relaxes_timeout: bool,
-    pub(crate) recovery: Recovery,
     /// How long a connection for blocking commands, sessions or subscriptions may stay idle before it is closed, in
     /// milliseconds. 0 means no limit. Default 10,000.
     pub idle_timeout_ms: u64,
-    /// Whether errors are wrapped in [`Error::WithCause`](crate::client::Error::WithCause) when their underlying cause
-    /// is known. [`Client::with_seed`](crate::client::Client::with_seed) always enables it.
-    pub names_causes: bool,
     /// The initial reconnect backoff in milliseconds. It doubles with each failed attempt. Default 8; while that is
     /// unchanged, sentinels are asked again after 100.
     pub backoff_ms: u64,
@@ -132,8 +131,8 @@ pub struct Config {
     pub cache_max_age_ms: u64,
     /// The limits on the size and nesting depth of replies.
     pub limits: Limits,
-    /// The seed for backoff jitter and replica selection. Use a different one for each client. Default 0, which drivers
-    /// replace with a random seed.
+    /// The seed for backoff jitter and replica selection. Use a different one for each client. Default 0, which
+    /// [`Client::with_seed`](crate::client::Client::with_seed) replaces.
     pub seed: u64,
     /// The addresses to connect to in place of those that sentinels and nodes announce, as behind NAT. The closest
     /// match applies, also to the configured servers. Default empty.
@@ -163,9 +162,6 @@ pub struct Config {
     /// Whether to ask for maintenance notices, and for which kind of address in them. A server without them refuses the
     /// connection. Default none.
     pub maintenance_notices: Option<EndpointType>,
-    /// Whether a timeout's error is wrapped in [`Error::WithCause`](crate::client::Error::WithCause) with what the
-    /// client saw meanwhile. For that, all sentinels are asked shortly before a deadline. Default false.
-    pub explains_timeouts: bool,
     /// The most connections to one server for sessions, blocking commands and pipelines with `WAIT`. Further ones wait
     /// for a free connection. With the default, `None`, only sessions beyond 32 wait, and only briefly.
     pub max_connections: Option<usize>,
@@ -199,9 +195,7 @@ impl Default for Config {
             outage_timeout_ms: None,
             silence_ms: 10_000,
             relaxes_timeout: false,
-            recovery: Recovery::default(),
             idle_timeout_ms: 10_000,
-            names_causes: false,
             backoff_ms: DEFAULT_BACKOFF_MS,
             max_backoff_ms: DEFAULT_MAX_BACKOFF_MS,
             retry_writes: false,
@@ -223,7 +217,6 @@ impl Default for Config {
             keepalive_ms: 15_000,
             resp2: false,
             maintenance_notices: None,
-            explains_timeouts: false,
             max_connections: None,
             fail_fast: false,
             key_prefix: None,
@@ -241,17 +234,6 @@ impl Config {
         Self {
             servers: Servers::One(address),
             ..Self::default()
-        }
-    }
-
-    /// Returns the settings adjusted for a driver: enables `names_causes`, and uses `random` as the seed unless one was
-    /// set.
-    #[must_use]
-    pub fn for_driver(self, random: u64) -> Self {
-        Self {
-            names_causes: true,
-            seed: if self.seed == 0 { random } else { self.seed },
-            ..self
         }
     }
 
@@ -299,7 +281,7 @@ impl Config {
     }
 
     /// Adds a command, such as `CLIENT NO-EVICT ON`, to the end of each handshake with a data server. If the server
-    /// answers it with an error, the connection counts as [refused](Error::Refused).
+    /// answers it with an error, the connection counts as [refused](crate::client::Error::Refused).
     ///
     /// # Errors
     /// [`UrlError`] if the command is empty, may block, or changes state that the client manages.
@@ -318,13 +300,6 @@ impl Config {
             Some(_) => "cannot change the mode of a shared connection",
         };
         Err(UrlError::unusable("on_connect", problem))
-    }
-
-    pub(crate) fn with_cause(&self, error: Error, cause: Option<String>) -> Error {
-        match cause {
-            Some(cause) if self.names_causes => error.caused_by(cause),
-            _ => error,
-        }
     }
 
     /// Returns the initial and the maximum backoff in milliseconds, each of them `None` if it has its default.
@@ -365,9 +340,9 @@ impl Config {
 
 debug_without_secrets!(Config {
     servers, tls, username, sentinel_username, reads, database, name, connect_timeout_ms, timeout_ms, outage_timeout_ms, silence_ms,
-    relaxes_timeout, recovery, idle_timeout_ms, names_causes, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
+    relaxes_timeout, idle_timeout_ms, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
     cache_bytes, cache_stale_ms, cache_max_age_ms, limits, seed, address_map, tls_name, sentinel_tls, sentinel_tls_name,
     sentinel_timeout_ms, max_redirects, refresh_ms, health_check_ms, keepalive_ms, resp2, maintenance_notices,
-    explains_timeouts, max_connections, fail_fast, key_prefix, lib_name, lib_version, has_credential_provider;
+    max_connections, fail_fast, key_prefix, lib_name, lib_version, has_credential_provider;
     password, sentinel_password, on_connect
 });

@@ -5,6 +5,5 @@
 pub(super) mod address_map;
 pub(super) mod config;
 pub(super) mod endpoint_type;
-pub(super) mod recovery;
 pub(super) mod url;
 mod url_options;

@@ -69,7 +69,7 @@ fn survey_lead_ms(config: &Config) -> u64 {
 
 impl Survey {
     pub(crate) fn next_tick_ms(&self, connections: &Connections, config: &Config) -> Option<u64> {
-        if !(config.explains_timeouts && connections.was_connected) {
+        if !connections.was_connected {
             return None;
         }
         let connections = connections.iter().filter(|other| is_for_master(other));
@@ -208,7 +208,6 @@ impl Diagnosis<'_> {
         error: Error,
     ) -> Error {
         let seen = match index {
-            _ if outbox.event_level.is_none() && !self.config.explains_timeouts => None,
             // The server was not silent: it has rejected each attempt.
             Some(_) if pending.tries > 0 && matches!(error, Error::WithCause { .. }) && !error.may_be_done() => None,
             Some(index) if self.connections[index].socket.handshake.awaits_credentials => Some(NO_ANSWER_YET.into()),
@@ -230,10 +229,6 @@ impl Diagnosis<'_> {
             pending.name,
             &explained,
         );
-        if self.config.explains_timeouts {
-            explained
-        } else {
-            error
-        }
+        explained
     }
 }

@@ -10,13 +10,15 @@ use crate::client::connections::command_queue::{INTERNAL, PendingRequest, Reques
 use crate::client::connections::connection::{Connection, Purpose, State, earlier};
 use crate::client::connections::pool::Connections;
 use crate::client::requests::large_values::References;
-use crate::client::settings::config::{Config, Servers};
-use crate::client::settings::recovery::LOOKUP_INTERVAL_MS;
+use crate::client::settings::config::{Config, LOOKUP_INTERVAL_MS, SUSPECT_AFTER_MS, Servers};
 use crate::client::waits::shared::SharedWaits;
 use crate::cluster::Address;
 
 /// The slowest upload that is not taken for a dead server: about 1 Mbit/s.
 const MIN_UPLOAD_BYTES_PER_MS: u64 = 131;
+
+/// How often the silence limit may double for a slow read.
+const MAX_SILENCE_DOUBLINGS: u32 = 8;
 
 /// How long a replaced server has to answer in any case, in milliseconds. A manual failover holds commands, and answers
 /// them with redirects at about the time that the other nodes learn of it.
@@ -59,7 +61,6 @@ impl Timers<'_> {
     /// Returns when an established connection will have been silent for too long.
     pub(crate) fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
-        let recovery = &self.config.recovery;
         if self.config.health_check_ms > 0 && connection.is_shared() && !connection.queue.has_in_flight() {
             return Some(connection.last_activity.saturating_add(self.config.health_check_ms));
         }
@@ -75,7 +76,6 @@ impl Timers<'_> {
             _ if limit == 0 || connection.is_retired || (connection.is_dedicated() && may_block()) => return None,
             // Discovery has its own timers.
             Purpose::Discovery { .. } => return None,
-            Purpose::Node { .. } if !recovery.times_nodes => return None,
             _ if connection.queue.first().is_some_and(PendingRequest::is_shared_wait) => return None,
             // Messages may be rare, so the server gets a `PING` at half the limit.
             Purpose::Subscriptions | Purpose::NodeEvents
@@ -90,7 +90,7 @@ impl Timers<'_> {
                 return None;
             }
             // A read that takes longer than the limit would otherwise be repeated until its deadline.
-            _ => limit.saturating_mul(1 << connection.silence_timeouts.min(recovery.max_silence_doublings)),
+            _ => limit.saturating_mul(1 << connection.silence_timeouts.min(MAX_SILENCE_DOUBLINGS)),
         };
         let silent_at = connection
             .last_activity
@@ -117,9 +117,7 @@ impl Timers<'_> {
     pub(crate) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
         let config = &self.config;
         let would_fail = pending.request != INTERNAL && !pending.survives_loss(config);
-        would_fail
-            && (config.timeout_ms != 0 || pending.may_block || pending.deadline < u64::MAX)
-            && config.recovery.keeps_silent_writes
+        would_fail && (config.timeout_ms != 0 || pending.may_block || pending.deadline < u64::MAX)
     }
 
     /// Returns when an idle connection is closed. The shared connection to each server stays open.
@@ -166,7 +164,6 @@ impl Timers<'_> {
             return None;
         }
         connection.socket.handshake.client_id?;
-        self.config.recovery.suspect_after_ms?;
         let half = self.config.silence_ms.div_ceil(2);
         let silent_at = match connection.purpose {
             Purpose::HealthCheck => return None,
@@ -185,7 +182,6 @@ impl Timers<'_> {
         if connection.queue.is_empty() || self.config.silence_ms == 0 || !connection.follows_servers() {
             return None;
         }
-        self.config.recovery.suspect_after_ms?;
         match connection.state {
             State::Connecting { deadline } | State::Handshaking { deadline } => {
                 Some(deadline.saturating_sub(self.config.connect_timeout_ms))
@@ -211,7 +207,7 @@ impl Timers<'_> {
             return None;
         }
         let due_at = self.reply_due_at(connection)?;
-        Some(due_at.saturating_add(self.config.recovery.suspect_after_ms?))
+        Some(due_at.saturating_add(SUSPECT_AFTER_MS))
     }
 
     pub(crate) fn is_suspected(&self, connection: &Connection, now: u64) -> bool {
@@ -243,7 +239,7 @@ impl Timers<'_> {
     pub(crate) fn abandon_at(&self, connection: &Connection) -> Option<(u64, &'static str)> {
         let (kept_until, cause) = connection.socket.kept_until?;
         let since = self.waiting_since(connection)?;
-        let late_at = since.saturating_add(self.config.recovery.suspect_after_ms?);
+        let late_at = since.saturating_add(SUSPECT_AFTER_MS);
         Some((kept_until.max(late_at), cause))
     }
 }

@@ -96,7 +96,7 @@ impl Wait {
             _ => (address, is_sent, None),
         };
         let error = Error::timed_out(self.pending.name, server.clone(), is_sent);
-        let error = cx.config.with_cause(error, cause);
+        let error = error.with_cause(cause);
         cx.outbox.record_timeout(Some(server), self.pending.name, &error);
         error
     }

@@ -117,9 +117,6 @@ impl Proxy {
     /// Attaches a client's new watch. It starts on a feed that no member has confirmed yet, so that one checks the
     /// client's present permissions. That feed merges with the others once it is confirmed.
     pub(super) fn admit(&mut self, name: WatchKey, subject: &Subject, start: i64) {
-        if subject.token.is_empty() && *self.has_no_auth {
-            return self.join(name, subject, start);
-        }
         let newest = self.feeds.by_subject.get(subject).and_then(SortedSet::last).copied();
         let is_shared = |id: &u64| {
             let feed = self.feeds.all.get(id).filter(|feed| feed.created.is_none());

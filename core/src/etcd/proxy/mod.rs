@@ -43,7 +43,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::api::{Ask, Reply, ResponseHeader, StreamId};
-use crate::added::Unhashed;
 use crate::collections::{SortedMap, SortedSet};
 use crate::hash::pinned;
 
@@ -97,9 +96,7 @@ pub enum Output {
 }
 
 /// An etcd proxy with failover, shared watches and a read cache. See the [module](self) for the contract.
-#[pinned(
-    "Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs has_no_auth"
-)]
+#[pinned("Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs")]
 #[derive(Clone, Debug)]
 pub struct Proxy {
     config: Config,
@@ -120,7 +117,6 @@ pub struct Proxy {
     ready: Vec<StreamId>,
     cache: cache::Cache,
     outputs: VecDeque<Output>,
-    has_no_auth: Unhashed<bool>,
 }
 
 /// A stream to a member.
@@ -151,14 +147,7 @@ impl Proxy {
             ready: Vec::new(),
             cache: cache::Cache::default(),
             outputs: VecDeque::new(),
-            has_no_auth: Unhashed::default(),
         }
-    }
-
-    /// Lets a new watch without a token join a shared one at once, without a member's check. Call this only if the
-    /// cluster never enables authentication: etcd does not end the watches that are open when it does.
-    pub fn assume_no_authentication(&mut self) {
-        *self.has_no_auth = true;
     }
 
     /// Handles a message from a client. The caller chooses the `stream` ID. `token` is the client's auth token, or

@@ -65,7 +65,6 @@
 
 mod config;
 mod error;
-mod legacy;
 mod listen;
 mod machine;
 mod output;

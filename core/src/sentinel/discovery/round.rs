@@ -9,7 +9,7 @@ use super::error::{Error, Failure};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Skipped, Trace};
 use super::replies::{self, AddressReply, Instance};
-use crate::added::{Added, Unhashed};
+use crate::added::{Added, Discarded, Unhashed};
 use crate::hash::{pinned, serde_names};
 use crate::random::Random;
 use crate::resp::Value;
@@ -35,7 +35,7 @@ pub(super) struct Rounds {
 }
 
 /// Tracks whether the sentinels' answers led to usable servers.
-#[serde_names("Trust is_answer_untested misleading has_legacy_rules")]
+#[serde_names("Trust is_answer_untested misleading unused")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Trust {
@@ -43,8 +43,9 @@ pub(super) struct Trust {
     is_answer_untested: bool,
     /// The number of consecutive answers that led to no usable server.
     unusable_answers: usize,
-    /// Whether sentinels that are down or misleading keep their place in the list.
-    pub(super) keeps_all_sentinels: bool,
+    /// Stored states have a switch here.
+    #[cfg_attr(feature = "serde", serde(alias = "has_legacy_rules"))]
+    unused: Discarded,
 }
 
 /// A round in progress.
@@ -275,8 +276,7 @@ impl Discovery {
             Query::Sentinels => {
                 let others = replies::instances(reply).unwrap_or_default();
                 round.live_others = others.iter().filter(|other| !other.is_down).count();
-                let keeps_dead = self.rounds.trust.keeps_all_sentinels;
-                let live = others.into_iter().filter(|other| keeps_dead || !other.is_down);
+                let live = others.into_iter().filter(|other| !other.is_down);
                 round.others = Some(live.map(|other| other.address).collect());
             }
             Query::Replicas if reply.is_error() => {
@@ -310,14 +310,9 @@ impl Discovery {
             return;
         };
         self.rounds.put_first(&sentinel);
-        let live = round.others.as_deref().unwrap_or_default();
-        if self.rounds.trust.keeps_all_sentinels {
-            self.learn_sentinels(live);
-        } else {
-            self.rounds.trust.is_answer_untested = true;
-            if round.others.is_some() {
-                self.update_sentinels(live);
-            }
+        self.rounds.trust.is_answer_untested = true;
+        if let Some(live) = &round.others {
+            self.update_sentinels(live);
         }
         self.trace(|| Trace::SentinelAnswered {
             sentinel,

@@ -1,9 +1,8 @@
 //! The administrator is a driver of [`Operation`], with its default settings. It runs one order after the other.
 
 pub(crate) mod commands;
-mod legacy;
+mod detour;
 
-use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -17,13 +16,12 @@ use super::config::ClusterConfig;
 use super::member::Member;
 use super::{Fact, address, machine_at};
 use crate::base::network::{Address, ConnectionIds};
-use crate::base::rules::Rules;
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{encode, send};
 use crate::scene::Context;
 use crate::scene::effects::Effects;
-use legacy::OldAdministrator;
+use detour::Detour;
 
 /// The time between two fixes after the last order. A later failover can undo a part of a finished move.
 const FIX_INTERVAL: Time = 5 * SECOND;
@@ -35,18 +33,56 @@ pub(super) enum Input {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) enum Administrator {
-    Current(Box<Driver>),
-    Old(Box<OldAdministrator>),
+struct Connection {
+    link: u64,
+    node: u64,
+    /// The commands that wait for the connection to be accepted, or for its [`Detour`].
+    held: Option<Vec<Vec<Bytes>>>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Administrator {
+    config: Config,
+    /// The unfinished orders, and the goal of the first once it has started.
+    orders: VecDeque<Order>,
+    goal: Option<Goal>,
+    operation: Option<Operation>,
+    connections: SortedMap<u64, Connection>,
+    tells_old_owner_first: bool,
+    detours: SortedMap<u64, Detour>,
+    connection_ids: ConnectionIds,
+    status: Option<String>,
+    fix_at: Time,
+    wake_at: Option<Time>,
+    token: u64,
 }
 
 impl Administrator {
-    pub(super) fn new(id: u64, config: &ClusterConfig, rules: Rules) -> Self {
-        // The operation cannot tell the old owner first.
-        match rules.are_old() || config.broken_rules().contains(&"old-owner-first") {
-            true => Self::Old(OldAdministrator::new(id, config).into()),
-            false => Self::Current(Driver::new(id, config).into()),
+    pub(super) fn new(id: u64, config: &ClusterConfig) -> Self {
+        Self {
+            config: Config::new((1..=config.members()).map(address).collect()),
+            orders: VecDeque::new(),
+            goal: None,
+            operation: None,
+            connections: SortedMap::new(),
+            tells_old_owner_first: config.broken_rules().contains(&"old-owner-first"),
+            detours: SortedMap::new(),
+            connection_ids: ConnectionIds::of(Address::Client(id)),
+            status: None,
+            fix_at: 0,
+            wake_at: None,
+            token: 0,
         }
+    }
+
+    /// Returns the number of unfinished orders. The periodic fix is none.
+    pub(super) fn orders(&self) -> usize {
+        self.orders.len()
+    }
+
+    /// Returns the progress or the result of the latest order.
+    pub(super) fn status(&self) -> Option<&str> {
+        self.status.as_deref()
     }
 
     /// Returns false for a stale timer.
@@ -57,81 +93,9 @@ impl Administrator {
         context: Context<'_>,
         effects: &mut Effects,
     ) -> bool {
-        match (self, input) {
-            (Self::Current(driver), Input::Timer(token)) if token != driver.token => return false,
-            (Self::Current(driver), input) => driver.handle(input, members, context.now, effects),
-            (Self::Old(old), Input::Order(order)) => old.submit(order, context, effects),
-            (Self::Old(old), Input::Message(payload)) => old.deliver(payload, context, effects),
-            (Self::Old(old), Input::Timer(token)) => return old.wake(token, context, effects),
-        }
-        true
-    }
-
-    /// Returns whether only the periodic fix remains.
-    pub(super) fn is_idle(&self) -> bool {
-        match self {
-            Self::Current(driver) => driver.orders.is_empty(),
-            Self::Old(old) => old.is_idle(),
-        }
-    }
-
-    pub(super) fn steps(&self) -> usize {
-        match self {
-            Self::Current(driver) => driver.orders.len(),
-            Self::Old(old) => old.steps(),
-        }
-    }
-
-    /// Returns the progress or the result of the latest order.
-    pub(super) fn status(&self) -> Option<&str> {
-        match self {
-            Self::Current(driver) => driver.status.as_deref(),
-            Self::Old(_) => None,
-        }
-    }
-}
-
-#[derive(Clone, Debug)]
-struct Connection {
-    link: u64,
-    node: u64,
-    /// The commands that wait for the connection to be accepted.
-    held: Option<Vec<Vec<Bytes>>>,
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct Driver {
-    config: Config,
-    /// The unfinished orders, and the goal of the first once it has started.
-    orders: VecDeque<Order>,
-    goal: Option<Goal>,
-    operation: Option<Operation>,
-    connections: SortedMap<u64, Connection>,
-    connection_ids: ConnectionIds,
-    status: Option<String>,
-    fix_at: Time,
-    wake_at: Option<Time>,
-    token: u64,
-}
-
-impl Driver {
-    fn new(id: u64, config: &ClusterConfig) -> Self {
-        Self {
-            config: Config::new((1..=config.members()).map(address).collect()),
-            orders: VecDeque::new(),
-            goal: None,
-            operation: None,
-            connections: SortedMap::new(),
-            connection_ids: ConnectionIds::of(Address::Client(id)),
-            status: None,
-            fix_at: 0,
-            wake_at: None,
-            token: 0,
-        }
-    }
-
-    fn handle(&mut self, input: Input, members: &[Member], now: Time, effects: &mut Effects) {
+        let now = context.now;
         match input {
+            Input::Timer(token) if token != self.token => return false,
             #[cfg(feature = "broken-rules")]
             Input::Order(Order::Break(rule)) => self.config.broken = Some(rule),
             Input::Order(Order::Restart) => self.crash(effects),
@@ -151,7 +115,7 @@ impl Driver {
         }
         loop {
             match self.operation.as_mut().map(Operation::poll) {
-                Some(Some(output)) => self.carry_out(output, now, effects),
+                Some(Some(output)) => self.carry_out(output, members, now, effects),
                 None if !self.orders.is_empty() || self.fix_at <= now => self.start(members, now),
                 _ => break,
             }
@@ -165,6 +129,7 @@ impl Driver {
             self.token += 1;
             effects.wake = Some((self.token, due - now));
         }
+        true
     }
 
     fn start(&mut self, members: &[Member], now: Time) {
@@ -210,14 +175,14 @@ impl Driver {
 
     fn deliver(&mut self, payload: Payload, now_ms: u64, effects: &mut Effects) {
         let id = payload.connection;
+        if self.detours.contains_key(&id) {
+            return self.continue_detour(payload, effects);
+        }
         let (Some(operation), Some(connection)) = (&mut self.operation, self.connections.get_mut(&id)) else {
             return;
         };
         match payload.body {
-            Body::Accept => {
-                let held = connection.held.take().unwrap_or_default();
-                held.into_iter().for_each(|argv| connection.send(id, argv, effects));
-            }
+            Body::Accept => connection.release(id, effects),
             Body::Reply(_, value) => operation.received(connection.link, &encode(&value), now_ms),
             Body::Close => {
                 operation.closed(connection.link, "the connection was closed", now_ms);
@@ -227,7 +192,7 @@ impl Driver {
         }
     }
 
-    fn carry_out(&mut self, output: Output, now: Time, effects: &mut Effects) {
+    fn carry_out(&mut self, output: Output, members: &[Member], now: Time, effects: &mut Effects) {
         match output {
             // A connection to an address without a machine times out.
             Output::Connect { link, node, .. } => {
@@ -238,12 +203,19 @@ impl Driver {
                 }
             }
             Output::Send { link, bytes } => {
+                let mut requests = RequestDecoder::default();
+                requests.feed(&bytes);
+                let mut commands = Vec::new();
+                while let Ok(Some(request)) = requests.poll() {
+                    commands.push(request.args().map(Bytes::from).collect());
+                }
+                if self.tells_old_owner_first {
+                    self.begin_detour(link, &commands, members, effects);
+                }
                 if let Some((id, connection)) = self.connections.iter_mut().find(|(_, open)| open.link == link) {
-                    let mut requests = RequestDecoder::default();
-                    requests.feed(&bytes);
-                    while let Ok(Some(request)) = requests.poll() {
-                        connection.send(*id, request.args().map(Bytes::from).collect(), effects);
-                    }
+                    commands
+                        .into_iter()
+                        .for_each(|argv| connection.send(*id, argv, effects));
                 }
             }
             Output::Close { link } => self.connections.retain(|id, connection| {
@@ -261,6 +233,13 @@ impl Driver {
 }
 
 impl Connection {
+    /// Sends the commands that were held.
+    fn release(&mut self, id: u64, effects: &mut Effects) {
+        for argv in self.held.take().unwrap_or_default() {
+            self.send(id, argv, effects);
+        }
+    }
+
     fn send(&mut self, id: u64, argv: Vec<Bytes>, effects: &mut Effects) {
         if let Some(held) = &mut self.held {
             return held.push(argv);

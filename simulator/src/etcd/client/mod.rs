@@ -23,7 +23,7 @@ use quorate::revision::{
 use driver::{Call, Caller, Machine, Part, WATCH_TIMEOUT};
 
 use super::action::Change;
-use super::config::RevisionExtras;
+use super::config::RevisionConfig;
 use super::payload::Payload;
 use super::{ELECTION, Fact, LOCK, WORK, lease, text};
 use crate::base::config::Config;
@@ -90,7 +90,7 @@ enum State {
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     pub(super) id: u64,
-    settings: RevisionExtras,
+    settings: RevisionConfig,
     random: Random,
     machines: u64,
     busy: bool,
@@ -139,7 +139,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn new(id: u64, config: &Config, settings: &RevisionExtras) -> Self {
+    pub(super) fn new(id: u64, config: &Config, settings: &RevisionConfig) -> Self {
         let watchers = config.clients + settings.consumers;
         let candidates = watchers + settings.watchers;
         let queues = id > config.clients && id <= watchers;
@@ -338,8 +338,8 @@ impl Client {
         self.next_op = None;
         self.next_work = None;
         self.release_at = None;
-        self.settings.config.work_every = 0;
-        self.settings.config.hold = 0;
+        self.settings.work_every = 0;
+        self.settings.hold = 0;
         if self.settings.served_within > 0 {
             self.is_last_turn = true;
             // Release at the next timer.

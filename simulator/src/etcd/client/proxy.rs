@@ -29,12 +29,8 @@ impl Relay {
         config.timeout_ms = context.config.timeout / MILLISECOND;
         let first = connection_ids.last;
         connection_ids.last += STREAMS;
-        let mut proxy = Proxy::new(config);
-        if context.config.rules().are_old() {
-            proxy.assume_no_authentication();
-        }
         Self {
-            proxy,
+            proxy: Proxy::new(config),
             first,
             watches: SortedSet::new(),
         }

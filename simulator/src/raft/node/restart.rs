@@ -33,12 +33,9 @@ pub(crate) fn first_stored(id: u64, config: &RaftConfig) -> Stored {
 impl<S: Replicated> RaftMachine<S> {
     /// Gives a new machine the driver that the world's settings select.
     pub(crate) fn with_driver_of(mut self, world: &crate::base::config::Config) -> Self {
-        self.has_old_progress = world.rules().are_old();
-        if world.setup.has_worst_driver() {
+        if world.has_worst_driver() {
             self.pace = Pace::Worst(Worst::new(self.seed, self.id).into());
             self.wipe();
-        } else {
-            self.has_old_reads = world.rules().are_old();
         }
         self
     }
@@ -116,9 +113,9 @@ impl<S: Replicated> RaftMachine<S> {
     fn new_node(&self, mut stored: Stored, trace: bool) -> Result<Node, RaftError> {
         let config = self.node_config(trace);
         #[cfg(not(feature = "broken-rules"))]
-        let mut node = Node::without_group_id(config, stored)?;
+        let node = Node::without_group_id(config, stored)?;
         #[cfg(feature = "broken-rules")]
-        let mut node = {
+        let node = {
             let mut rules = Vec::new();
             for broken in &self.config.broken {
                 match broken {
@@ -128,12 +125,6 @@ impl<S: Replicated> RaftMachine<S> {
             }
             Node::with_broken_rules(config, stored, &rules)?
         };
-        if self.has_old_reads {
-            node.use_legacy_reads();
-        }
-        if self.has_old_progress {
-            node.use_legacy_progress();
-        }
         Ok(node)
     }
 

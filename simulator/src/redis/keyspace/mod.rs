@@ -71,15 +71,7 @@ pub(super) enum Impact {
     Watched,
 }
 
-impl Changes {
-    /// Returns a write of one key that aborts no transaction.
-    pub(super) fn write(key: &[u8]) -> Self {
-        Self {
-            keys: Vec::from([key.into()]),
-            impact: Impact::Write,
-        }
-    }
-}
+impl Changes {}
 
 impl Deref for Changes {
     type Target = [Text];

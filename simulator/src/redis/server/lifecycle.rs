@@ -79,12 +79,10 @@ impl Redis {
             #[cfg(feature = "lua")]
             scripts: Default::default(),
         });
-        if !self.settings.rules.are_old() {
-            let date = self.date_ms(now).cast_signed();
-            let of_guests: usize = self.data.tables.values().map(|table| table.count_live(date)).sum();
-            let keys = self.data.keys.size() + of_guests;
-            self.set_condition(Condition::Loading, self.key_load_delay.saturating_mul(keys as u64), now);
-        }
+        let date = self.date_ms(now).cast_signed();
+        let of_guests: usize = self.data.tables.values().map(|table| table.count_live(date)).sum();
+        let keys = self.data.keys.size() + of_guests;
+        self.set_condition(Condition::Loading, self.key_load_delay.saturating_mul(keys as u64), now);
         self.process_outputs(now, effects);
         Ok(())
     }

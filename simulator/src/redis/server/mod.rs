@@ -29,7 +29,6 @@ use super::data::{KeyChange, Shared, is_write};
 use super::{clock_ms, node_at, payload, run_id};
 use crate::base::network::{Address, ConnectionIds};
 use crate::base::random::Random;
-use crate::base::rules::Rules;
 use crate::base::time::Time;
 use crate::scene::effects::Effects;
 pub(crate) use acl::user::User;
@@ -136,7 +135,6 @@ pub(crate) struct Settings {
     pub(crate) follows: Option<u64>,
     /// The initial content of the auxiliary file, which a cluster node uses as `nodes.conf`.
     pub(crate) file: Option<String>,
-    pub(crate) rules: Rules,
     /// Broken rule: keeps old data when loading the master's snapshot.
     #[cfg(feature = "broken-rules")]
     pub(crate) keeps_data: bool,

@@ -14,11 +14,10 @@ use super::questions::Predicate;
 use super::{Moment, World};
 use crate::base::config::Config;
 use crate::base::error::Error;
-use crate::base::rules;
 use crate::base::time::{Time, parse_time, print_time};
 use crate::kinds::Kind;
 use crate::scene::action::Action;
-use stamp::{Checksum, Stamp, hash_mismatch};
+use stamp::{Checksum, EARLIER_RELEASE, End, Stamp, UNKNOWN_END, hash_mismatch};
 
 /// The timeout of an `until` line that has none of its own.
 const DEFAULT_TIMEOUT: Time = 10_000_000;
@@ -35,7 +34,7 @@ pub(crate) const NO_REPLAY: &str = "no replay is possible: the guests sent more 
 pub(crate) enum Step {
     /// Runs for a duration.
     Run(Time),
-    /// Runs until a time, or until the given total number of events has been processed.
+    /// Runs until a time. Of the events at that time, it processes all, or up to the given total number.
     At(Time, Option<u64>),
     /// Processes this many more events.
     Events(u64),
@@ -82,10 +81,8 @@ pub(crate) struct Script {
     checks_violations: bool,
     /// The checksum of the lines parsed so far.
     checksum: Checksum,
-    /// Whether the script has the setting `rules`.
-    names_rules: bool,
-    /// The version in the script's stamp. It applies to an edited script too.
-    stamped_rules: Option<u32>,
+    /// Whether an earlier release has stamped the script, or the script names the rules of one.
+    is_from_earlier_release: bool,
 }
 
 const TEXTS: [&str; 5] = ["title", "say", "question", "option", "answer-is"];
@@ -104,8 +101,7 @@ impl Script {
             leading_texts: 0,
             checks_violations: false,
             checksum: Checksum::default(),
-            names_rules: false,
-            stamped_rules: None,
+            is_from_earlier_release: false,
         };
         for (line_number, line) in quorate::text::lines(text) {
             script.add_line(line, line_number).map_err(|error| match error {
@@ -127,15 +123,6 @@ impl Script {
         Ok(script)
     }
 
-    /// Returns the version of the rules under which the script runs.
-    pub(crate) fn rules(&self) -> u32 {
-        let has_steps = self.steps.iter().any(|(_, step)| !matches!(step, Step::Text { .. }));
-        match self.names_rules {
-            true => self.config.setup.rules(),
-            false => rules::implied(self.stamped_rules, has_steps),
-        }
-    }
-
     /// Parses a line, and the stamp that follows the time in the last line of a saved run.
     fn add_line(&mut self, line: &str, number: usize) -> Result<(), Error> {
         let is_end = |(moment, _): &(&str, &str)| matches!(words_of(moment)[..], ["at", _]);
@@ -147,7 +134,7 @@ impl Script {
         self.parse_line(moment, number)?;
         let stamp = stamp.split_once(" #").map_or(stamp, |(stamp, _)| stamp.trim_end());
         let stamp = Stamp::parse(stamp).map_err(|reason| Error::Script { line: number, reason })?;
-        self.stamped_rules = Some(stamp.rules);
+        self.is_from_earlier_release |= stamp.is_from_earlier_release();
         if stamp.covers(self.checksum) {
             self.steps.push((number, Step::Stamp(stamp)));
         }
@@ -167,9 +154,9 @@ impl Script {
                 self.check_no_steps_yet(number)?;
                 return self.config.break_rule(rule);
             }
-            [name, value] | [name, value, "#", ..] if self.config.all().iter().any(|(known, _)| known == name) => {
+            [name, value] | [name, value, "#", ..] if self.is_setting(name, value) => {
                 self.check_no_steps_yet(number)?;
-                self.names_rules |= *name == rules::SETTING;
+                self.is_from_earlier_release |= *name == "rules" && *value != "latest";
                 return self.config.set(name, value);
             }
             // A moment, followed by the step to run at that moment.
@@ -195,6 +182,10 @@ impl Script {
         }
         self.steps.push((number, step));
         Ok(())
+    }
+
+    fn is_setting(&self, name: &str, value: &str) -> bool {
+        self.config.kind().ignores_setting(name, value) || self.config.all().iter().any(|(known, _)| *known == name)
     }
 
     /// Parses the first line, which names the kind of world.
@@ -306,6 +297,9 @@ pub struct Report {
     pub at: Time,
     /// The number of events processed by the end.
     pub events: u64,
+    /// A sentence about a script of an earlier release: that its failures may come from a change of the simulator, or
+    /// that its end cannot be compared with the saved one.
+    pub notice: Option<String>,
 }
 
 /// A failed step or expectation of a script.
@@ -330,6 +324,9 @@ impl fmt::Display for Report {
         for Failure { line, text } in &self.failures {
             writeln!(f, "line {line}: {text}")?;
         }
+        if let Some(notice) = &self.notice {
+            writeln!(f, "{notice}")?;
+        }
         let (passed, failed) = (
             self.expectations - self.failures.len().min(self.expectations as usize) as u64,
             self.failures.len(),
@@ -352,6 +349,8 @@ pub(crate) struct Run {
     failures: Vec<Failure>,
     expectations: u64,
     hashes: Vec<(usize, u64)>,
+    /// Whether the script's stamp could not tell whether the run has changed.
+    is_end_unknown: bool,
 }
 
 impl Run {
@@ -363,6 +362,7 @@ impl Run {
             failures: Vec::new(),
             expectations: 0,
             hashes: Vec::new(),
+            is_end_unknown: false,
         }
     }
 
@@ -381,10 +381,7 @@ impl Run {
         match step {
             Step::Run(duration) => world.run_for(duration),
             Step::At(at, None) => world.run_until(at),
-            Step::At(at, Some(events)) => {
-                world.seek_event(events);
-                world.engine.skip_to(at);
-            }
+            Step::At(at, Some(events)) => world.run_until_event(at, events),
             Step::Events(count) => {
                 let until = world.event_count().saturating_add(count);
                 world.seek_event(until);
@@ -439,7 +436,11 @@ impl Run {
                     Some(_) => {}
                 }
             }
-            Step::Stamp(stamp) => stamp.check(world.state_hash(), world.rules())?,
+            Step::Stamp(stamp) => match stamp.compare(world) {
+                End::Same => {}
+                End::Changed(text) => return Err(text),
+                End::Unknown => self.is_end_unknown = true,
+            },
             Step::Text { .. } => {}
         }
         Ok(())
@@ -471,7 +472,13 @@ impl Run {
                 text: format!("{} does not hold: {}", violation.invariant.name(), violation.text),
             }));
         }
+        let notice = match self.script.is_from_earlier_release {
+            true if self.is_end_unknown => Some(UNKNOWN_END.into()),
+            true if !failures.is_empty() => Some(EARLIER_RELEASE.into()),
+            _ => None,
+        };
         Report {
+            notice,
             failures,
             expectations: self.expectations,
             hashes: self.hashes.clone(),

@@ -1,7 +1,7 @@
-//! The stamp on the last line of a saved run. It records the rules version and the final hash, so that a replay can
-//! report that the run has changed.
+//! The stamp on the last line of a saved run. It records the final hash, so that a replay can report that the run has
+//! changed.
 //!
-//! `at 2s;rules=2;hash=531875e8f8e696d2;script=9f3c…` has no space after the time, because tools parse `at TIME WORD`
+//! `at 2s;rules=5;hash=531875e8f8e696d2;script=9f3c…` has no space after the time, because tools parse `at TIME WORD`
 //! as an action.
 
 use alloc::format;
@@ -9,12 +9,30 @@ use alloc::string::String;
 use core::fmt;
 
 use crate::base::hash::Hasher;
-use crate::base::rules::RULES_VERSION;
+use crate::kinds::Kind;
+use crate::world::World;
 
-/// The rules version and the final state hash of a saved run.
+/// The version of the stamp, which follows `rules=`. It changes only if hashes are computed differently: before 5, the
+/// hash of an etcd world covered its clients' locks, sessions and watches in another form.
+const VERSION: u32 = 5;
+
+pub(crate) const EARLIER_RELEASE: &str =
+    "this script was saved by an earlier release, and the simulator's rules have changed since";
+pub(crate) const UNKNOWN_END: &str = "this script was saved by an earlier release, which hashed etcd's clients \
+    differently, so it is unknown whether the run ends as it did then";
+
+/// How the end of a replay compares with the end of the saved run.
+pub(crate) enum End {
+    Same,
+    /// Holds the message of the failure.
+    Changed(String),
+    Unknown,
+}
+
+/// The final state hash of a saved run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stamp {
-    pub(crate) rules: u32,
+    version: u32,
     state_hash: u64,
     /// Distinguishes an edited script, which may end in any state, from a changed run.
     checksum: u64,
@@ -22,11 +40,11 @@ pub(crate) struct Stamp {
 
 impl Stamp {
     /// Returns the stamp for `script`, which is the text up to the stamp.
-    pub(crate) fn new(script: &str, rules: u32, state_hash: u64) -> Self {
+    pub(crate) fn new(script: &str, state_hash: u64) -> Self {
         let mut checksum = Checksum::default();
         quorate::text::lines(script).for_each(|(_, line)| checksum.add_line(line));
         Self {
-            rules,
+            version: VERSION,
             state_hash,
             checksum: checksum.0.finish(),
         }
@@ -40,10 +58,10 @@ impl Stamp {
             _ => None,
         };
         let parse = || {
-            let (rules, rest) = text.strip_prefix("rules=")?.split_once(";hash=")?;
+            let (version, rest) = text.strip_prefix("rules=")?.split_once(";hash=")?;
             let (state_hash, checksum) = rest.split_once(";script=")?;
             Some(Self {
-                rules: rules.parse().ok()?,
+                version: version.parse().ok()?,
                 state_hash: hex(state_hash)?,
                 checksum: hex(checksum)?,
             })
@@ -56,16 +74,22 @@ impl Stamp {
         self.checksum == checksum.0.finish()
     }
 
-    /// Compares the end of a replay with the end of the saved run. The error is the notice for the report.
-    pub(crate) fn check(&self, found: u64, used_rules: u32) -> Result<(), String> {
-        let Self { rules, state_hash, .. } = *self;
-        if found == state_hash {
-            return Ok(());
+    pub(crate) fn is_from_earlier_release(&self) -> bool {
+        self.version < VERSION
+    }
+
+    /// Compares the end of a replay with the end of the saved run.
+    pub(crate) fn compare(&self, world: &World) -> End {
+        let (saved, found) = (self.state_hash, world.state_hash());
+        if found == saved {
+            End::Same
+        } else if self.is_from_earlier_release() && world.kind() == Kind::Revision {
+            End::Unknown
+        } else {
+            End::Changed(format!(
+                "this run has changed since it was saved: it ended with the hash {saved:016x}, and ends with {found:016x}"
+            ))
         }
-        Err(format!(
-            "this run has changed since it was saved: it ended with the hash {state_hash:016x} under version {rules} of the rules, \
-             and ends with {found:016x} under version {used_rules}"
-        ))
     }
 }
 
@@ -74,7 +98,7 @@ impl fmt::Display for Stamp {
         write!(
             f,
             ";rules={};hash={:016x};script={:016x}",
-            self.rules, self.state_hash, self.checksum
+            self.version, self.state_hash, self.checksum
         )
     }
 }
@@ -95,11 +119,11 @@ impl Default for Checksum {
     }
 }
 
-/// Returns the failure message for a `hash` line. Such a line has no rules version, so the message names both possible
+/// Returns the failure message for a `hash` line. Such a line has no checksum, so the message names both possible
 /// causes.
 pub(crate) fn hash_mismatch(expected: u64, found: u64) -> String {
     format!(
         "expected the hash {expected:016x}, found {found:016x}: this run has changed. Unless the script was edited, a rule was \
-         corrected after it was saved; the rules are now at version {RULES_VERSION}"
+         corrected after it was saved"
     )
 }

@@ -10,7 +10,7 @@ use quorate::resp::Value;
 use quorate_live::port;
 use quorate_live::sentinels::{MASTER, Process, free_port, hurry, master_lines, until};
 use quorate_tokio::rustls::pki_types::pem::PemObject;
-use quorate_tokio::{Error, Redis, connect, rustls};
+use quorate_tokio::{Error, Redis, rustls};
 
 use crate::cluster_net::{Cluster, key_of};
 
@@ -43,7 +43,7 @@ fn tasks_share_a_client() {
         return;
     };
     run(async {
-        let redis = connect(&format!("redis://127.0.0.1:{port}/5?client_name=quorate-tokio"))?;
+        let redis = Redis::connect(&format!("redis://127.0.0.1:{port}/5?client_name=quorate-tokio"))?;
         let key = "quorate:live:tokio";
         redis.call(&["DEL", key]).await?;
         let tasks = (0..100).map(|number| {
@@ -117,7 +117,7 @@ fn a_sentinel_client_survives_a_killed_master() {
     hurry(&sentinel);
     until("it knows the replica", || sentinel.number(MASTER, "num-slaves") == 1);
     run(async {
-        let redis = connect(&format!(
+        let redis = Redis::connect(&format!(
             "redis-sentinel://127.0.0.1:{}/0?master={MASTER}",
             sentinel.port
         ))?;
@@ -140,7 +140,7 @@ fn a_cluster_client_survives_a_killed_primary() {
     }
     let mut cluster = Cluster::of_six(2_000);
     run(async {
-        let redis = connect(&format!("redis-cluster://{}", cluster.addresses[0]))?;
+        let redis = Redis::connect(&format!("redis-cluster://{}", cluster.addresses[0]))?;
         let keys = [100, 6_000, 12_000].map(|slot| key_of(slot, "tokio"));
         let set = keys.iter().flat_map(|key| [key.as_str(), "1"]);
         redis.call(&["MSET"].into_iter().chain(set).collect::<Vec<_>>()).await?;
@@ -213,11 +213,11 @@ fn tls_connects_only_to_a_server_with_a_trusted_certificate() {
     let (_server, port, tls) = trusting_tls_server();
     run(async {
         let url = format!("rediss://localhost:{port}");
-        let refused = connect(&url)?.call(&["PING"]).await;
+        let refused = Redis::connect(&url)?.call(&["PING"]).await;
         assert_matches!(&refused, Err(Error::Unreachable { cause, .. }) if cause.contains("certificate"));
         // The settings turn TLS on, whatever the scheme.
         let config = quorate::client::Config::from_url(&url.replace("rediss", "redis")).map_err(Error::from)?;
-        let redis = Redis::with_tls(config, tls);
+        let redis = quorate_tokio::Builder::new(config).tls(tls).build()?;
         // More than a connection takes at once.
         let long = "x".repeat(300_000);
         redis.call(&["SET", "long", &long]).await?;
@@ -231,7 +231,7 @@ fn a_client_that_outlives_its_runtime_is_closed() -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let redis = runtime
         .expect("a runtime")
-        .block_on(async { connect("redis://127.0.0.1:1") })?;
+        .block_on(async { Redis::connect("redis://127.0.0.1:1") })?;
     run(async {
         assert_eq!(redis.call(&["PING"]).await, Err(Error::Closed));
         assert_matches!(redis.subscribe(Channels::Named, "news", 1).await, Err(Error::Closed));
@@ -247,11 +247,11 @@ fn a_subscription_reports_a_revoked_channel_and_resumes() {
     };
     run(async {
         let (user, channel) = ("quorate-tokio-subscriber", "quorate:live:tokio:revoked");
-        let admin = connect(&format!("redis://127.0.0.1:{port}"))?;
+        let admin = Redis::connect(&format!("redis://127.0.0.1:{port}"))?;
         admin
             .call(&["ACL", "SETUSER", user, "on", "nopass", "+@all", "&*"])
             .await?;
-        let redis = connect(&format!("redis://{user}@127.0.0.1:{port}"))?;
+        let redis = Redis::connect(&format!("redis://{user}@127.0.0.1:{port}"))?;
         let mut messages = redis.subscribe(Channels::Named, channel, 10).await?;
         admin.call(&["ACL", "SETUSER", user, "resetchannels"]).await?;
         let refusal = messages.recv().await.expect_err("the channel is forbidden");

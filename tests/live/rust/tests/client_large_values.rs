@@ -5,7 +5,7 @@ use std::time::Duration;
 use quorate::client::LARGE_VALUE;
 use quorate::resp::Value;
 use quorate_live::port;
-use quorate_tokio::{Builder, Error, Redis, connect};
+use quorate_tokio::{Builder, Error, Redis};
 
 use crate::client::{run, trusting_tls_server};
 use crate::cluster_net::Cluster;
@@ -57,11 +57,11 @@ fn large_values_arrive_whole_on_every_kind_of_connection() {
     let ((server, tls_port, tls), cluster) = (trusting_tls_server(), Cluster::of_six(5_000));
     run(async {
         for query in ["", "protocol=2", "cache_mb=64"] {
-            round_trips(&connect(&format!("redis://127.0.0.1:{}?{query}", server.port))?).await?;
+            round_trips(&Redis::connect(&format!("redis://127.0.0.1:{}?{query}", server.port))?).await?;
         }
         let encrypted = Builder::from_url(&format!("rediss://localhost:{tls_port}"))?.tls(tls);
         round_trips(&encrypted.build()?).await?;
-        round_trips(&connect(&format!("redis-cluster://{}", cluster.addresses[0]))?).await
+        round_trips(&Redis::connect(&format!("redis-cluster://{}", cluster.addresses[0]))?).await
     });
 }
 
@@ -72,7 +72,7 @@ fn a_call_that_is_dropped_in_the_middle_of_a_large_value_disturbs_no_other() {
     };
     let (key, value) = (&b"tokio:large:dropped"[..], value(20_000_000));
     run(async {
-        let redis = connect(&format!("redis://127.0.0.1:{port}"))?;
+        let redis = Redis::connect(&format!("redis://127.0.0.1:{port}"))?;
         let (write, read) = ([b"SET", key, &value], [b"GET", key]);
         redis.call(&write).await?;
         for milliseconds in [0, 1, 2, 4, 8, 16, 32] {

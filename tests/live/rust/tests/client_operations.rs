@@ -10,7 +10,7 @@ use quorate::client::{Channels, EventKind, Nodes};
 use quorate::resp::Value;
 use quorate_live::port;
 use quorate_live::sentinels::{MASTER, Process, free_port, hurry, master_lines, until};
-use quorate_tokio::{Builder, Credentials, Error, Redis, connect};
+use quorate_tokio::{Builder, Credentials, Error, Redis};
 use tracing::span;
 
 use crate::client::{run, trusting_tls_server};
@@ -57,7 +57,7 @@ fn a_lost_connection_reaches_tracing() {
     }
     let (server, recorder) = (Process::server(&[]), Recorder::default());
     run(async {
-        let redis = connect(&url(&server, ""))?;
+        let redis = Redis::connect(&url(&server, ""))?;
         redis.call(&["PING"]).await?;
         let _guard = tracing::subscriber::set_default(recorder.clone());
         *recorder.redis.lock().expect("no panic") = Some(redis.clone());
@@ -100,7 +100,7 @@ fn a_hanging_master_is_explained_and_its_failover_is_reported() {
     let script = ["EVAL", "return redis.call('INCR', KEYS[1])", "1", "n"];
     run(async {
         let (redis, impatient) = (
-            connect(&url)?,
+            Redis::connect(&url)?,
             Builder::from_url(&format!("{url}&timeout_ms=3000"))?.build()?,
         );
         let mut events = redis.events(1_000);
@@ -143,7 +143,7 @@ fn a_script_is_sent_once_to_each_node_and_again_after_a_flush() {
     }
     let cluster = Cluster::of_six(5_000);
     run(async {
-        let redis = connect(&format!("redis-cluster://{}", cluster.addresses[0]))?;
+        let redis = Redis::connect(&format!("redis-cluster://{}", cluster.addresses[0]))?;
         for _ in 0..2 {
             for key in 0..30 {
                 let key = key.to_string();
@@ -171,13 +171,13 @@ fn a_unix_socket_and_a_mapped_address_reach_the_server() {
     let server = Process::server(&["--unixsocket", "redis.sock"]);
     let closed = free_port();
     run(async {
-        let unix = connect(&format!("unix://{}/redis.sock?db=3", server.folder().display()))?;
+        let unix = Redis::connect(&format!("unix://{}/redis.sock?db=3", server.folder().display()))?;
         unix.call(&["SET", "a", "1"]).await?;
         let mapped = format!(
             "redis://127.0.0.1:{closed}/3?address_map=*:{closed}=127.0.0.1:{}",
             server.port
         );
-        assert_eq!(connect(&mapped)?.call(&["GET", "a"]).await?, Value::bulk("1"));
+        assert_eq!(Redis::connect(&mapped)?.call(&["GET", "a"]).await?, Value::bulk("1"));
         Ok(())
     });
 }
@@ -255,7 +255,7 @@ fn closing_waits_for_replies_up_to_its_timeout() {
     let server = Process::server(&[]);
     run(async {
         for (command, timeout, is_drained) in [(&["INCR", "n"][..], 60_000, true), (&["BLPOP", "l", "0"], 50, false)] {
-            let redis = connect(&url(&server, ""))?;
+            let redis = Redis::connect(&url(&server, ""))?;
             let spawn = |redis: Redis| tokio::spawn(async move { redis.call(command).await });
             let calls: Vec<_> = (0..20).map(|_| spawn(redis.clone())).collect();
             while redis.stats().in_flight + redis.stats().replies < 20 {
@@ -281,7 +281,7 @@ fn a_subscription_can_be_changed_and_polled() {
     }
     let server = Process::server(&[]);
     run(async {
-        let redis = connect(&url(&server, ""))?;
+        let redis = Redis::connect(&url(&server, ""))?;
         let mut messages = redis.subscribe(Channels::Named, "a", 10).await?;
         let mut other = redis.subscribe(Channels::Named, "a", 10).await?;
         assert!(messages.unsubscribe(Channels::Named, "a") && !messages.unsubscribe(Channels::Named, "a"));
@@ -308,7 +308,7 @@ fn a_frozen_primary_is_left_long_before_its_silence_counts_as_a_failure() {
     let replica = cluster.replicas(primary)[0];
     run(async {
         let options = "silence_ms=600000&timeout_ms=600000";
-        let redis = connect(&format!("redis-cluster://{}?{options}", cluster.addresses[primary]))?;
+        let redis = Redis::connect(&format!("redis-cluster://{}?{options}", cluster.addresses[primary]))?;
         redis.call(&["GET", "key"]).await?;
         cluster.stand_still(primary);
         cluster.tell(replica, &["CLUSTER", "FAILOVER", "TAKEOVER"]);
@@ -326,7 +326,7 @@ fn a_write_after_a_blocked_runtime_avoids_a_closed_connection() {
     }
     let server = Process::server(&[]);
     run(async {
-        let redis = connect(&url(&server, ""))?;
+        let redis = Redis::connect(&url(&server, ""))?;
         redis.call(&["PING"]).await?;
         server.ask("CLIENT KILL TYPE normal");
         std::thread::sleep(std::time::Duration::from_millis(200));
@@ -342,7 +342,7 @@ fn the_default_limit_counts_unread_bytes_and_reports_a_loss() {
     }
     let (server, named) = (Process::server(&[]), quorate::client::Channels::Named);
     run(async {
-        let (redis, large) = (connect(&url(&server, ""))?, "x".repeat(8 << 20));
+        let (redis, large) = (Redis::connect(&url(&server, ""))?, "x".repeat(8 << 20));
         let mut messages = redis
             .subscribe(named, "news", quorate_tokio::Messages::DEFAULT_LIMIT)
             .await?;

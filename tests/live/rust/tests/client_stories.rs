@@ -7,7 +7,7 @@ use std::time::Duration;
 use quorate::client::Channels;
 use quorate::resp::Value;
 use quorate_live::port;
-use quorate_tokio::{Error, Messages, Redis, Session, connect};
+use quorate_tokio::{Error, Messages, Redis, Session};
 use tokio::task::JoinHandle;
 
 const STORIES: &str = include_str!("../../stories/client.txt");
@@ -41,7 +41,7 @@ impl Story {
         let (name, rest) = line.split_once(' ').expect("who does what");
         if name == "client" {
             let (name, url) = rest.split_once(' ').expect("a name and a URL");
-            self.clients.insert(name.into(), connect(url)?);
+            self.clients.insert(name.into(), Redis::connect(url)?);
             return Ok(());
         }
         let redis = self.clients[name].clone();
@@ -127,7 +127,7 @@ fn every_client_scenario_has_its_expected_results() {
     let me = format!("story{}", std::process::id());
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let told = async {
-        let admin = connect(&format!("redis://127.0.0.1:{port}/9"))?;
+        let admin = Redis::connect(&format!("redis://127.0.0.1:{port}/9"))?;
         admin
             .call(&words(&format!("ACL SETUSER {me} reset on >first ~* &* +@all")))
             .await?;

@@ -189,7 +189,7 @@ fn end_pass(cx: &mut Context<'_>, index: usize, mut position: Position) -> Resul
     {
         let cause =
             format!("the scan cannot cover slot {uncovered}: it stays open, or the nodes disagree on its owner");
-        return Err(cx.config.with_cause(Error::Cluster(RouteError::TimedOut), Some(cause)));
+        return Err(Error::Cluster(RouteError::TimedOut).caused_by(cause));
     }
     let next = position.progress.next_pass_for(uncovered, &view);
     // No redirect corrects the route of a `SCAN`.

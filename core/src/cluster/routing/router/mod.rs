@@ -6,7 +6,6 @@ mod expiry;
 #[cfg(feature = "client")]
 mod for_client;
 mod learning;
-mod legacy;
 mod liveness;
 mod output;
 mod redirects;
@@ -102,7 +101,7 @@ struct Flight {
 /// ```
 #[pinned(
     "Router config map has_map reads random requests flights next avoided refreshing refreshed stale outputs nodes
-     answer_timeout_ms learning zones never_delays_redirects replicas unconfirmed"
+     answer_timeout_ms learning zones replicas unconfirmed"
 )]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
@@ -129,8 +128,6 @@ pub struct Router {
     answer_timeout_ms: Added<u64>,
     learning: Added<Learning>,
     zones: Added<Zones>,
-    #[cfg_attr(feature = "serde", serde(skip))]
-    never_delays_redirects: Unhashed<bool>,
     replicas: Added<replicas::Checks, 5>,
     /// The broadcasts whose result waits for a map. Only a client's router has any, and it is never saved.
     #[cfg_attr(feature = "serde", serde(skip))]
@@ -166,7 +163,6 @@ impl Router {
             answer_timeout_ms: Added(ANSWER_TIMEOUT),
             learning: Added::default(),
             zones: Added::default(),
-            never_delays_redirects: Unhashed::default(),
             replicas: Added::default(),
             unconfirmed: Unhashed::default(),
             config,

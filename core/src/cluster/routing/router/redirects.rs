@@ -18,7 +18,7 @@ impl Router {
             return;
         };
         state.redirects += 1;
-        let is_circling = state.redirects > LONGEST_CHAIN && !asking && !*self.never_delays_redirects;
+        let is_circling = state.redirects > LONGEST_CHAIN && !asking;
         if state.redirects > limit {
             self.finish(request, Err(RouteError::TooManyRedirects(limit)));
         } else if is_circling && state.retries < self.config.max_retries {

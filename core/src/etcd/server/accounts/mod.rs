@@ -33,7 +33,6 @@ pub struct Accounts {
     passwords: SortedMap<String, (String, u64)>,
     changes: u64,
     alarms: Alarms,
-    is_legacy: bool,
 }
 
 impl Accounts {
@@ -72,8 +71,7 @@ impl Accounts {
 
     /// Like [`About::serve`], but also raises, lists and disarms alarms, and shows them in the status and the health.
     pub fn serve_about(&mut self, about: &About, store: &Store, path: &str, body: &[u8]) -> Served {
-        let has_alarms = !self.is_legacy || !self.alarms.0.is_empty();
-        about.serve_with(store, path, body, has_alarms.then_some(&mut self.alarms))
+        about.serve_with(store, path, body, Some(&mut self.alarms))
     }
 
     /// Raises the alarm `NOSPACE` in a member's name. Puts and new leases are refused until it is disarmed.
@@ -86,16 +84,10 @@ impl Accounts {
         self.alarms.0.clear();
     }
 
-    /// For saved runs: refuses a client's alarm, unknown enum names, and an empty transaction without a token.
-    #[doc(hidden)]
-    pub fn use_legacy_refusals(&mut self) {
-        self.is_legacy = true;
-    }
-
     fn check(&self, token: &str, ask: &Ask, store: &Store) -> Result<(), Error> {
         // etcd asks for a user only when it checks a key.
         let has_no_keys = matches!(ask, Ask::Call(Request::Txn(txn)) if *txn == TxnRequest::default());
-        if has_no_keys && token.is_empty() && !self.is_legacy {
+        if has_no_keys && token.is_empty() {
             return Ok(());
         }
         if let Ask::Call(request) = ask {
@@ -238,12 +230,7 @@ impl Accounts {
                     .object()
                     .ok_or_else(|| ErrorStatus::new(3, "etcdserver: permission not given"))?;
                 let [key, end] = range(given)?;
-                let unknown = if self.is_legacy {
-                    UnknownNames::Refuse
-                } else {
-                    UnknownNames::of(profile)
-                };
-                let kind = KINDS[given.variant_with("permType", &KIND_NAMES, unknown)?];
+                let kind = KINDS[given.variant_with("permType", &KIND_NAMES, UnknownNames::of(profile))?];
                 self.auth.grant_permission(name, kind, &key, &end)?;
             }
             ("role/revoke", ..) => {

@@ -75,13 +75,12 @@ impl Redis {
 impl CommandContext<'_, '_> {
     /// Executes a subcommand of `ACL`.
     pub(super) fn acl(&mut self, name: &str, words: &[&[u8]]) -> CommandResult {
-        let has_users = !self.redis.settings.rules.are_old();
         Ok(match (name, words.get(2..).unwrap_or_default()) {
             ("acl|whoami", _) => Value::bulk(self.client().map_or(DEFAULT_USER, Client::user_name)),
             ("acl|users", _) => array(self.users()?.into_keys().map(Value::bulk)),
             ("acl|list", _) => array(self.users()?.iter().map(|(name, user)| bulk(&line(name, user)))),
             ("acl|getuser", [user]) => self.redis.user(user).as_ref().map_or(Value::Null, describe),
-            ("acl|setuser", [user, rules @ ..]) if has_users => self.set_user(user, rules)?,
+            ("acl|setuser", [user, rules @ ..]) => self.set_user(user, rules)?,
             ("acl|deluser", users) => self.delete_users(users)?,
             ("acl|dryrun", [user, argv @ ..]) if !argv.is_empty() => self.dry_run(user, argv)?,
             ("acl|cat", []) => array(CATEGORIES.iter().map(|(category, _)| bulk(category))),

@@ -75,7 +75,7 @@ impl Redis {
     pub(crate) fn is_world_command(&self, argv: &[Bytes]) -> bool {
         let any_of = |word: &Bytes, names: &[&str]| names.iter().any(|name| is(word, name));
         match (CommandInfo::find(argv).map_or("", |info| info.name), argv) {
-            _ if self.settings.rules.are_old() || is_write(argv) => true,
+            _ if is_write(argv) => true,
             ("config|set", [_, _, pairs @ ..]) => pairs.iter().step_by(2).all(|name| any_of(name, &WORLD_OPTIONS)),
             ("client|kill", [_, _, by, class]) => is(by, "type") && any_of(class, &["normal", "pubsub"]),
             ("client|pause", [_, _, _, mode]) => is(mode, "write"),

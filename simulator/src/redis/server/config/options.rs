@@ -206,14 +206,9 @@ impl CommandContext<'_, '_> {
         let mut key_load_delay = self.redis.key_load_delay;
         for (alias, name, default, value) in changes {
             let invalid = |reason: String| failed(alias.as_bytes(), &reason);
-            let is_fixed = self.redis.settings.rules.are_old()
-                && matches!(
-                    name,
-                    "maxmemory" | "client-output-buffer-limit" | "notify-keyspace-events"
-                );
             if name == "key-load-delay" {
                 key_load_delay = number(value, 0..=MAX_INT).map_err(invalid)?.cast_unsigned();
-            } else if (is_fixed || !options.set(name, value, &mut config).map_err(invalid)?)
+            } else if !options.set(name, value, &mut config).map_err(invalid)?
                 && !value.eq_ignore_ascii_case(&self.option(name, default)?)
             {
                 return Err(unsupported(&format!("config|set {name}")));

@@ -51,7 +51,7 @@ impl Redis {
         effects: &mut Effects,
     ) -> (CommandResult, Changes) {
         let before = self.event_classes().map(|_| self.data.tables.clone());
-        let (answer, changed) = Arc::make_mut(&mut self.data).run(stamp, self.settings.rules, resp3, name, args);
+        let (answer, changed) = Arc::make_mut(&mut self.data).run(stamp, resp3, name, args);
         if let (Some(before), Ok(_)) = (&before, &answer) {
             let command = Executed {
                 name,
@@ -73,7 +73,7 @@ impl Redis {
     pub(crate) fn replay_and_notify<T: AsRef<[u8]>>(&mut self, words: &[T], now: Time, effects: &mut Effects) {
         self.notify_expired(now, effects);
         if self.event_classes().is_none() {
-            Arc::make_mut(&mut self.data).replay(words, self.settings.rules);
+            Arc::make_mut(&mut self.data).replay(words);
         } else if let [stamp, name, args @ ..] = &Vec::from_iter(words.iter().map(AsRef::as_ref))[..]
             && let Ok(stamp) = saved::decode(stamp)
         {

@@ -1,126 +1,24 @@
-//! Runs the real [`quorate::client::Client`] in a world (`client whole`). The world supplies only connections and time.
+//! Runs [`quorate::client::Client`] in a world. The world supplies only connections and time.
 
-use alloc::boxed::Box;
+use alloc::format;
 use alloc::vec::Vec;
 
 use quorate::client::{self, Output, Servers};
-use quorate::cluster::{Address as NodeAddress, RouteError};
+use quorate::cluster::{Address as NodeAddress, Redirect, RouteError};
 use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
-use super::payload::{Body, Payload};
-use super::{SERVER_PORT, Workload, host, node_at, send};
+use super::payload::{Body, Payload, READ, WRITE, kind_of};
+use super::workload::Workload;
+use super::{SERVER_PORT, host, node_at, send};
 use crate::base::config::Config;
+use crate::base::event::What;
 use crate::base::network::{Address, ConnectionIds};
 use crate::base::time::{MILLISECOND, Time};
 use crate::scene::Context;
 use crate::scene::effects::Effects;
 use crate::scene::operation::{Fate, Op, Operation};
 use crate::scene::view::ClientView;
-
-/// A simulated Redis client, whichever machines it is built from.
-pub(crate) trait RedisClient {
-    fn workload(&self) -> &Workload;
-    fn workload_mut(&mut self) -> &mut Workload;
-    /// Returns `None` for a client that generates no operations and has never run one.
-    fn view(&self, history: &[Operation]) -> Option<ClientView>;
-    /// Records and submits an operation.
-    fn begin_op(
-        &mut self,
-        op: Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    );
-    /// Carries out the machine's outputs, and sets the next timer.
-    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects);
-    /// Handles a timer. Returns false if `token` is stale.
-    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool;
-    /// Handles an incoming message.
-    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects);
-
-    /// Returns whether an operation is pending.
-    fn is_waiting(&self) -> bool {
-        self.workload().is_waiting()
-    }
-
-    /// Stops generating operations.
-    fn stop(&mut self) {
-        self.workload_mut().stop();
-    }
-
-    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
-        self.workload_mut().think(context);
-        self.drive(context, &mut [], effects);
-    }
-
-    /// Starts an operation, on `node` if one is given.
-    fn start_operation(
-        &mut self,
-        op: &Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        self.begin_op(op.clone(), node, context, history, effects);
-        self.drive(context, history, effects);
-    }
-}
-
-/// A client built on a router or a discovery (`client parts`), or the real client (`client whole`).
-#[derive(Clone, Debug)]
-pub(crate) enum AnyClient<P> {
-    Parts(P),
-    Whole(Box<WholeClient>),
-}
-
-macro_rules! delegate {
-    ($client:expr, $one:ident => $does:expr) => {
-        match $client {
-            Self::Parts($one) => $does,
-            Self::Whole($one) => $does,
-        }
-    };
-}
-
-impl<P: RedisClient> RedisClient for AnyClient<P> {
-    fn workload(&self) -> &Workload {
-        delegate!(self, one => one.workload())
-    }
-
-    fn workload_mut(&mut self) -> &mut Workload {
-        delegate!(self, one => one.workload_mut())
-    }
-
-    fn begin_op(
-        &mut self,
-        op: Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        delegate!(self, one => one.begin_op(op, node, context, history, effects));
-    }
-
-    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
-        delegate!(self, one => one.drive(context, history, effects));
-    }
-
-    fn view(&self, history: &[Operation]) -> Option<ClientView> {
-        delegate!(self, one => one.view(history))
-    }
-
-    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
-        delegate!(self, one => one.wake(token, context, history, effects))
-    }
-
-    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
-        delegate!(self, one => one.deliver(payload, context, history, effects));
-    }
-}
 
 /// The local end of a connection: the key of its client in `clients`, and that client's link ID.
 type End = (Option<u64>, u64);
@@ -132,7 +30,7 @@ struct Outbound {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct WholeClient {
+pub(crate) struct Client {
     workload: Workload,
     config: client::Config,
     /// The main client under `None`, and one client for each node that a script addressed directly.
@@ -147,11 +45,9 @@ pub(crate) struct WholeClient {
     wake_at: Option<Time>,
 }
 
-impl WholeClient {
-    pub(crate) fn new(id: u64, world: &Config, servers: Servers) -> Self {
+impl Client {
+    pub(crate) fn new(id: u64, world: &Config, mut config: client::Config) -> Self {
         let timeout_ms = (world.timeout / MILLISECOND).max(1);
-        let mut config = client::Config::default();
-        config.servers = servers;
         config.seed = world.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         // A command may outlast a server that does not answer.
         config.connect_timeout_ms = timeout_ms;
@@ -159,7 +55,7 @@ impl WholeClient {
         config.timeout_ms = 8 * timeout_ms;
         Self {
             workload: Workload::new(id, world),
-            clients: SortedMap::from_iter([(None, new_client(config.clone(), world))]),
+            clients: SortedMap::from_iter([(None, client::Client::with_seed(config.clone(), world.seed))]),
             config,
             outbound: SortedMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
@@ -180,17 +76,36 @@ impl WholeClient {
     pub(crate) fn attempts(&self) -> u64 {
         self.attempts
     }
-}
 
-impl RedisClient for WholeClient {
-    fn workload(&self) -> &Workload {
-        &self.workload
+    /// Returns whether an operation is pending.
+    pub(crate) fn is_waiting(&self) -> bool {
+        self.workload.is_waiting()
     }
 
-    fn workload_mut(&mut self) -> &mut Workload {
-        &mut self.workload
+    /// Stops generating operations.
+    pub(crate) fn stop(&mut self) {
+        self.workload.stop();
     }
 
+    pub(crate) fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
+        self.workload.think(context);
+        self.drive(context, &mut [], effects);
+    }
+
+    /// Starts an operation, on `node` if one is given.
+    pub(crate) fn start_operation(
+        &mut self,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        self.begin_op(op.clone(), node, context, history, effects);
+        self.drive(context, history, effects);
+    }
+
+    /// Records and submits an operation.
     fn begin_op(
         &mut self,
         op: Op,
@@ -205,7 +120,7 @@ impl RedisClient for WholeClient {
         let client = self.clients.entry(node).or_insert_with(|| {
             let mut config = self.config.clone();
             config.servers = Servers::One(NodeAddress::new(host(node.unwrap_or(0)), SERVER_PORT));
-            new_client(config, context.config)
+            client::Client::with_seed(config, context.config.seed)
         });
         let now = context.now / MILLISECOND;
         let taken = match argv.len() {
@@ -246,11 +161,14 @@ impl RedisClient for WholeClient {
                         let mut requests = RequestDecoder::default();
                         requests.feed(bytes);
                         while let Ok(Some(request)) = requests.poll() {
-                            let argv = request.args().map(Bytes::from).collect();
+                            let argv = Vec::from_iter(request.args().map(Bytes::from));
+                            // Handshakes and lookups are no attempts.
+                            if matches!(kind_of(&argv), WRITE | READ) {
+                                self.target = outbound.to;
+                                self.attempts += 1;
+                            }
                             send(Address::Node(outbound.to), *connection, Body::Command(argv), effects);
                         }
-                        self.target = outbound.to;
-                        self.attempts += 1;
                     }
                     Some(Output::Close { link }) => {
                         let end = (client_key, link);
@@ -263,9 +181,7 @@ impl RedisClient for WholeClient {
                     }
                     Some(Output::Done { reply, .. }) => outcomes.push(self.workload.fate(&reply.to_value())),
                     Some(Output::Failed { error, .. }) => {
-                        if matches!(error, client::Error::Cluster(RouteError::TooManyRedirects(_)))
-                            && !context.config.rules().are_old()
-                        {
+                        if matches!(error, client::Error::Cluster(RouteError::TooManyRedirects(_))) {
                             self.workload.report_too_many_redirects(effects);
                         }
                         outcomes.push(match error.may_be_done() {
@@ -294,12 +210,20 @@ impl RedisClient for WholeClient {
         }
     }
 
-    fn view(&self, history: &[Operation]) -> Option<ClientView> {
+    /// Returns `None` for a client that generates no operations and has never run one.
+    pub(crate) fn view(&self, history: &[Operation]) -> Option<ClientView> {
         let attempts = if self.is_waiting() { self.attempts } else { 0 };
         self.workload.view(self.target, attempts, history)
     }
 
-    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
+    /// Handles a timer. Returns false if `token` is stale.
+    pub(crate) fn wake(
+        &mut self,
+        token: u64,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) -> bool {
         if token != self.token {
             return false;
         }
@@ -314,15 +238,24 @@ impl RedisClient for WholeClient {
         true
     }
 
-    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
+    pub(crate) fn deliver(
+        &mut self,
+        payload: Payload,
+        context: Context<'_>,
+        history: &mut [Operation],
+        effects: &mut Effects,
+    ) {
         let (connection, now) = (payload.connection, context.now / MILLISECOND);
         let Some(&Outbound {
             end: (client_key, link),
-            ..
+            to,
         }) = self.outbound.get(&connection)
         else {
             return;
         };
+        if let (Body::Reply(WRITE | READ, reply), None) = (&payload.body, client_key) {
+            self.show_redirect(to, reply, effects);
+        }
         let Some(client) = self.clients.get_mut(&client_key) else {
             return;
         };
@@ -339,14 +272,33 @@ impl RedisClient for WholeClient {
         };
         self.drive(context, history, effects);
     }
-}
 
-fn new_client(mut config: client::Config, world: &Config) -> client::Client {
-    if world.rules().are_old() {
-        return client::Client::with_legacy_rules(config);
+    /// Records an event if the reply redirects the client or asks it to retry: `3: MOVED 5798 to 1`, `3: TRYAGAIN`.
+    fn show_redirect(&self, server: u64, reply: &Value, effects: &mut Effects) {
+        let (Value::SimpleError(error) | Value::BulkError(error), Servers::Cluster { .. }) =
+            (reply, &self.config.servers)
+        else {
+            return;
+        };
+        let Some(redirect) = Redirect::parse(error) else {
+            return;
+        };
+        let name = super::text(error.split(|byte| *byte == b' ').next().unwrap_or_default());
+        effects.record(|| What::Learned {
+            client: self.workload.client(),
+            channel: "redirected",
+            text: match redirect {
+                Redirect::Moved { slot, address } | Redirect::Ask { slot, address } => {
+                    // An empty host means the server that replied.
+                    format!(
+                        "{server}: {name} {slot} to {}",
+                        node_at(&address.host).unwrap_or(server)
+                    )
+                }
+                _ => format!("{server}: {name}"),
+            },
+        });
     }
-    config.explains_timeouts = true;
-    client::Client::with_seed(config, world.seed)
 }
 
 pub(crate) fn encode(value: &Value) -> Vec<u8> {
@@ -362,20 +314,12 @@ mod tests {
 
     #[test]
     fn the_simulated_client_equals_a_real_one_with_the_same_timeouts() {
-        for url in ["redis-cluster://a?", "redis-sentinel://a?master=m&"] {
-            let url = alloc::format!("{url}connect_timeout_ms=300&silence_ms=300&timeout_ms=2400");
-            let mut config = client::Config::from_url(&url).unwrap();
-            config.explains_timeouts = true;
-            let simulated = WholeClient::new(1, &Config::default(), config.servers.clone());
+        let timeouts = "&connect_timeout_ms=300&silence_ms=300&timeout_ms=2400";
+        for url in ["redis-cluster://a?max_redirects=16", "redis-sentinel://a?master=m"] {
+            let config = client::Config::from_url(&format!("{url}{timeouts}")).unwrap();
+            let simulated = Client::new(1, &Config::default(), client::Config::from_url(url).unwrap());
             let real = client::Client::with_seed(config, simulated.config.seed);
-            assert_eq!(
-                alloc::format!("{:?}", simulated.clients[&None]),
-                alloc::format!("{real:?}")
-            );
-            let mut old = Config::default();
-            old.set("rules", "3").unwrap();
-            let old = WholeClient::new(1, &old, simulated.config.servers.clone());
-            assert_ne!(alloc::format!("{:?}", old.clients[&None]), alloc::format!("{real:?}"));
+            assert_eq!(format!("{:?}", simulated.clients[&None]), format!("{real:?}"));
         }
     }
 }
