@@ -62,14 +62,6 @@ def rebalance(size: int) -> Work:
     return partial(planning.rebalance, SlotMap.from_nodes(nodes_text(size, size // 2), ("10.0.0.0", 1)), use_empty=True)
 
 
-def fix(size: int) -> Work:
-    slots = range(size)
-    migrating, keys = [(n, "b") for n in slots], [(n, 1) for n in slots]
-    source = planning.NodeSlots(("a", 1), "a", range(SLOTS - 1), migrating=migrating, keys=keys)
-    target = planning.NodeSlots(("b", 1), "b", [SLOTS - 1], importing=[(n, "a") for n in slots])
-    return partial(planning.fix, [source, target], 1)
-
-
 def create(size: int) -> Work:
     return partial(planning.create, [(f"10.0.0.{n % 2}", 7000 + n) for n in range(size)], 2)
 
@@ -273,7 +265,6 @@ WORKLOADS: dict[str, tuple[int, Callable[[int], Work]]] = {
     "encode a pipeline": (100_000, pipeline),
     "CLUSTER NODES": (1_000, cluster_nodes),
     "rebalance, primaries": (100, rebalance),
-    "fix, open slots": (1_000, fix),
     "create, nodes on two hosts": (60, create),
     "pending commands": (20_000, partial(pending, "redis://10.0.0.1")),
     "pending commands, cluster": (20_000, partial(pending, "redis-cluster://10.0.0.1")),

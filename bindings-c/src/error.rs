@@ -195,8 +195,6 @@ pub enum quorate_status {
     QUORATE_ERR_PRIMARY_UNREACHABLE = -437,
     /// A slot is migrating or importing. Fix the cluster first.
     QUORATE_ERR_SLOT_OPEN = -438,
-    /// {@core cluster::planning::PlanningError::NotOwner}
-    QUORATE_ERR_NOT_OWNER = -439,
     /// The plan is impossible with these nodes, for example because `CLUSTER MEET` would need a host name.
     QUORATE_ERR_INVALID_NODES = -440,
     /// {@core cluster::operation::Cause::Stopped}

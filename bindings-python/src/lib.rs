@@ -42,7 +42,7 @@ mod _quorate {
         node::Node as BusNode,
         operation::{ClusterOperation, operation_url},
         plan::{Part, Plan, ReadRouter, merge, plan},
-        planning::{create, creation_steps, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard},
+        planning::{create, rebalance, reshard},
         pubsub::ShardSubscriptions,
         router::Router,
         serve::decide,

@@ -288,11 +288,12 @@ static void only_a_goal_that_moves_keys_may_allow_their_risks(void) {
     quorate_cluster_operation_config config;
     quorate_cluster_operation *operation = NULL;
     CHECK_STATUS(quorate_cluster_operation_config_init(&config, &seed, 1), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_operation_new_allowing(&config, &goal, 1, 0, 0, &operation, NULL, 0), QUORATE_ERR_INVALID_CONFIG);
-    CHECK_STATUS(quorate_cluster_operation_new_allowing(&config, &goal, 0, 1, 0, &operation, NULL, 0), QUORATE_OK);
-    quorate_cluster_operation_free(operation);
+    CHECK(!config.allow_large_keys && !config.allow_eviction);
+    config.allow_large_keys = 1;
+    CHECK_STATUS(quorate_cluster_operation_new(&config, &goal, 0, &operation, NULL, 0), QUORATE_ERR_INVALID_CONFIG);
     goal.kind = QUORATE_CLUSTER_GOAL_FIX;
-    CHECK_STATUS(quorate_cluster_operation_new_allowing(&config, &goal, 1, 1, 0, &operation, NULL, 0), QUORATE_OK);
+    config.allow_eviction = 1;
+    CHECK_STATUS(quorate_cluster_operation_new(&config, &goal, 0, &operation, NULL, 0), QUORATE_OK);
     quorate_cluster_operation_free(operation);
 }
 

@@ -1,6 +1,8 @@
-/* Six nodes of a cluster in virtual time, made a cluster by our own plan: a failover, slots that move, a restart. What must come of it
+/* Six nodes of a cluster in virtual time, made a cluster by commands: a failover, slots that move, a restart. What must come of it
  * are the server's rules (cluster.c of Redis 7.0); the core's tests have them one by one. */
 #include "check.h"
+
+#include <stdarg.h>
 
 enum { NODES = 6, WIRES = 200, TIMEOUT = 1000, FIRST_PORT = 7000 };
 
@@ -165,47 +167,27 @@ static int owner(network *net, int at, uint32_t slot) {
     return found;
 }
 
-static void run_step(network *net, const quorate_cluster_step *step) {
-    int at = step->node.port - FIRST_PORT;
-    if (step->kind == QUORATE_CLUSTER_STEP_COMMAND) {
-        quorate_resp_request_decoder *decoder = quorate_resp_request_decoder_new(NULL);
-        quorate_resp_request request;
-        quorate_resp_reply answer;
-        CHECK_STATUS(quorate_resp_request_decoder_feed(decoder, step->wire.data, step->wire.len), QUORATE_OK);
-        CHECK_STATUS(quorate_resp_request_decoder_poll(decoder, &request), QUORATE_OK);
-        CHECK_STATUS(quorate_cluster_node_command(net->nodes[at], request.args, request.count, net->now, &answer), QUORATE_OK);
-        CHECK_BYTES(answer.value.data, answer.value.len, "OK");
-        quorate_resp_request_decoder_free(decoder);
-        work(net);
-    } else if (step->kind == QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT) {
-        CHECK_INT(step->node_count, NODES);
-        run_for(net, 3000);
-    } else if (step->kind == QUORATE_CLUSTER_STEP_AWAIT_EPOCHS) {
-        CHECK_INT(step->node_count, 3);
-        CHECK_TEXT(step->text, "3 nodes know each other's epochs");
-        run_for(net, 3000);
-    } else {
-        CHECK(step->kind == QUORATE_CLUSTER_STEP_MIGRATE_KEYS && step->to.port != 0); /* there are no keys here */
+/* Gives a node a command, whose words are separated by spaces, and expects OK. */
+static void command(network *net, int at, const char *format, ...) {
+    char text[120], *word;
+    quorate_bytes args[8];
+    quorate_resp_reply answer;
+    size_t count = 0;
+    va_list values;
+    va_start(values, format);
+    vsnprintf(text, sizeof text, format, values);
+    va_end(values);
+    for (word = strtok(text, " "); word != NULL; word = strtok(NULL, " ")) {
+        args[count++] = bytes_of(word);
     }
-}
-
-static int run_steps(network *net, quorate_cluster_steps *steps) {
-    quorate_cluster_step step;
-    quorate_status status;
-    int count = 0;
-    while ((status = quorate_cluster_steps_next(steps, &step)) == QUORATE_OK) {
-        run_step(net, &step);
-        count++;
-    }
-    CHECK_STATUS(status, QUORATE_END);
-    quorate_cluster_steps_free(steps);
-    return count;
+    CHECK_STATUS(quorate_cluster_node_command(net->nodes[at], args, count, net->now, &answer), QUORATE_OK);
+    CHECK_BYTES(answer.value.data, answer.value.len, "OK");
+    work(net);
 }
 
 static network *network_new(void) {
     network *net = (network *)calloc(1, sizeof *net);
-    quorate_cluster_address addresses[NODES];
-    quorate_cluster_steps *steps = NULL;
+    const char *const slots[3] = {"0 5460", "5461 10922", "10923 16383"};
     char error[200];
     int at;
     net->now = 1000000;
@@ -214,20 +196,21 @@ static network *network_new(void) {
         CHECK_STATUS(quorate_cluster_node_new(&config, net->now, &net->nodes[at], error, sizeof error), QUORATE_OK);
         net->up[at] = true;
         net->primary[at] = -1;
-        addresses[at].host = "127.0.0.1";
-        addresses[at].port = (uint16_t)(FIRST_PORT + at);
     }
-    CHECK_STATUS(quorate_cluster_create(addresses, ids, 5, 1, 7, &steps, error, sizeof error), QUORATE_ERR_TOO_FEW_PRIMARIES);
-    CHECK(strstr(error, "at least 3 primaries") != NULL && steps == NULL);
-    CHECK_STATUS(quorate_cluster_create_meeting_at(addresses, ids, NODES, 1, 7, "db", 0, &steps, NULL, 0), QUORATE_ERR_INVALID_NODES);
-    CHECK_STATUS(quorate_cluster_create_meeting_at(addresses, ids, NODES, 1, 7, "10.0.0.1", 9, &steps, NULL, 0), QUORATE_OK);
-    quorate_cluster_step step;
-    while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK && strstr(step.text, "MEET") == NULL) {
+    for (at = 0; at < 3; at++) {
+        command(net, at, "CLUSTER ADDSLOTSRANGE %s", slots[at]);
     }
-    CHECK_TEXT(step.text, "127.0.0.1:7001 CLUSTER MEET 10.0.0.1 7000 9");
-    quorate_cluster_steps_free(steps);
-    CHECK_STATUS(quorate_cluster_create(addresses, ids, NODES, 1, 7, &steps, NULL, 0), QUORATE_OK);
-    run_steps(net, steps);
+    for (at = 0; at < NODES; at++) {
+        command(net, at, "CLUSTER SET-CONFIG-EPOCH %d", at + 1);
+    }
+    for (at = 1; at < NODES; at++) {
+        command(net, at, "CLUSTER MEET 127.0.0.1 %d", FIRST_PORT);
+    }
+    run_for(net, 3000);
+    for (at = 3; at < NODES; at++) {
+        command(net, at, "CLUSTER REPLICATE %s", ids[at - 3]);
+    }
+    run_for(net, 3000);
     return net;
 }
 
@@ -286,127 +269,17 @@ static void restart(network *net) {
     CHECK_INT(owner(net, 0, 0), heir);
 }
 
-/* redis-cli --cluster reshard takes the lowest slots of each, in proportion; the order of SETSLOT is that of redis#7116. */
+/* Only the two nodes are told of a move, and the others learn of it over the bus. */
 static void reshard(network *net) {
-    quorate_cluster_map *map = quorate_cluster_node_map(net->nodes[1]);
-    quorate_cluster_steps *steps = NULL;
-    quorate_cluster_step step;
-    char error[200];
-    const char *from = ids[1];
     int at;
-    CHECK_STATUS(quorate_cluster_reshard(map, 1, ids[2], &from, 1, &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_with_databases(steps, 16), QUORATE_OK);
-    for (at = 0; at < 3; at++) {
-        CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    }
-    CHECK(step.kind == QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES && step.slot == 5461 && step.to.port == 7002);
-    CHECK_INT(quorate_cluster_steps_databases(steps), 16);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    CHECK_INT(quorate_cluster_steps_databases(steps), 0);
-    quorate_cluster_steps_free(steps);
-    CHECK_STATUS(quorate_cluster_steps_with_databases(NULL, 1), QUORATE_ERR_NULL);
-
-    CHECK_STATUS(quorate_cluster_move_slot(map, 5461, ids[2], &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_with_owner_checks(steps), QUORATE_OK);
-    for (at = 0; at < 4; at++) {
-        CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    }
-    CHECK(step.kind == QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT && step.node_count == 2);
-    quorate_cluster_steps_free(steps);
-
-    /* As a whole, where servers can do that. */
-    bool over = false;
-    CHECK_STATUS(quorate_cluster_migrate(map, 5461, 5470, ids[2], QUORATE_CLUSTER_VALKEY, &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    CHECK(strstr(step.text, "127.0.0.1:7001 CLUSTER MIGRATESLOTS SLOTSRANGE 5461 5470 NODE 222") == step.text);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    CHECK(step.kind == QUORATE_CLUSTER_STEP_AWAIT_MIGRATION && step.node.port == 7001);
-    quorate_cluster_steps_free(steps);
-    const char *moving = "*1\r\n*2\r\n$5\r\nstate\r\n$11\r\nreplicating\r\n", *failed = "*1\r\n*2\r\n+state\r\n+failed\r\n";
-    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)moving, strlen(moving), &over), QUORATE_OK);
-    CHECK(!over);
-    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)"*0\r\n", 4, &over), QUORATE_ERR_MIGRATION_FAILED);
-    const char *done = "*1\r\n*2\r\n+state\r\n+success\r\n";
-    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)done, strlen(done), &over), QUORATE_OK);
-    CHECK(over);
-    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)failed, strlen(failed), &over), QUORATE_ERR_MIGRATION_FAILED);
-    CHECK_STATUS(quorate_cluster_migrate(map, 5461, 5470, ids[2], 3, &steps, NULL, 0), QUORATE_ERR_INVALID_ARGUMENT);
-    CHECK_STATUS(quorate_cluster_migrate(map, 5461, 5470, ids[1], QUORATE_CLUSTER_REDIS, &steps, error, sizeof error), QUORATE_ERR_NO_SLOTS);
-
-    CHECK_STATUS(quorate_cluster_reshard(map, 3, ids[2], &from, 1, &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    CHECK_TEXT(step.text, "127.0.0.1:7002 CLUSTER SETSLOT 5461 IMPORTING 1111111111111111111111111111111111111111");
-    run_step(net, &step);
-    CHECK_INT(run_steps(net, steps), 3 * 6 - 1);
+    command(net, 2, "CLUSTER SETSLOT 5461 IMPORTING %s", ids[1]);
+    command(net, 1, "CLUSTER SETSLOT 5461 MIGRATING %s", ids[2]);
+    command(net, 2, "CLUSTER SETSLOT 5461 NODE %s", ids[2]);
+    command(net, 1, "CLUSTER SETSLOT 5461 NODE %s", ids[2]);
     run_for(net, 1000);
     for (at = 0; at < NODES; at++) {
-        CHECK(owner(net, at, 5461) == 2 && owner(net, at, 5463) == 2 && owner(net, at, 5464) == 1);
+        CHECK(owner(net, at, 5461) == 2 && owner(net, at, 5462) == 1);
     }
-    CHECK_STATUS(quorate_cluster_move_slot(map, 5461, ids[1], &steps, error, sizeof error), QUORATE_ERR_TO_ITSELF);
-    CHECK_STATUS(quorate_cluster_move_slot(map, 5461, "nobody", &steps, error, sizeof error), QUORATE_ERR_NO_SUCH_PRIMARY);
-    CHECK_TEXT(error, "nobody is not a known primary");
-    quorate_cluster_map_free(map);
-
-    /* All but one node get nothing: that one gives all that it has to the others, or takes all. */
-    map = quorate_cluster_node_map(net->nodes[1]);
-    CHECK_STATUS(quorate_cluster_rebalance(map, NULL, 0, 0, 2, &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_END); /* everybody is within two percent */
-    quorate_cluster_steps_free(steps);
-    quorate_cluster_map_free(map);
-}
-
-/* A slot that was left open, and one that nobody has (redis-cli --cluster fix). */
-static void fix(network *net) {
-    static uint64_t keys[QUORATE_CLUSTER_SLOTS];
-    quorate_cluster_node_slots says[3];
-    quorate_cluster_map *maps[3];
-    quorate_cluster_steps *steps = NULL;
-    quorate_cluster_step step;
-    quorate_resp_reply answer;
-    quorate_bytes args[5];
-    size_t at, count = 0;
-    int node;
-    args[0] = bytes_of("cluster"), args[1] = bytes_of("setslot"), args[2] = bytes_of("6000"), args[3] = bytes_of("migrating");
-    args[4] = bytes_of(ids[2]);
-    CHECK_STATUS(quorate_cluster_node_command(net->nodes[1], args, 5, net->now, &answer), QUORATE_OK);
-    CHECK_BYTES(answer.value.data, answer.value.len, "OK");
-    for (node = 0; node < NODES; node++) {
-        if (status_of(net, node).is_master) {
-            CHECK(count < 3);
-            maps[count] = quorate_cluster_node_map(net->nodes[node]);
-            says[count].map = maps[count];
-            says[count++].keys = keys;
-        }
-    }
-    char error[200];
-    CHECK_STATUS(quorate_cluster_fix(says, count - 1, &steps), QUORATE_ERR_PRIMARY_UNREACHABLE);
-    CHECK_STATUS(quorate_cluster_try_fix(says, count - 1, 1, 0, &steps, error, sizeof error), QUORATE_ERR_PRIMARY_UNREACHABLE);
-    CHECK(strstr(error, "is unreachable") != NULL);
-    CHECK_STATUS(quorate_cluster_try_fix(says, count - 1, 1, 1, &steps, NULL, 0), QUORATE_OK);
-    quorate_cluster_steps_free(steps);
-    keys[6000] = 1; /* on every node, so that keys have to move */
-    CHECK_STATUS(quorate_cluster_fix_with_databases(says, count, 16, &steps), QUORATE_OK);
-    while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK && step.kind != QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES) {
-    }
-    CHECK_INT(quorate_cluster_steps_databases(steps), 16);
-    quorate_cluster_steps_free(steps);
-    keys[6000] = 0;
-    CHECK_STATUS(quorate_cluster_fix(says, count, &steps), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    run_step(net, &step);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    CHECK(strstr(step.text, "127.0.0.1:7002 CLUSTER SETSLOT 6000 IMPORTING ") == step.text); /* it may hold keys that it does not count */
-    run_step(net, &step);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    CHECK_TEXT(step.text, "127.0.0.1:7001 CLUSTER SETSLOT 6000 STABLE"); /* nobody takes it over: it stays */
-    run_step(net, &step);
-    run_steps(net, steps);
-    for (at = 0; at < count; at++) {
-        quorate_cluster_map_free(maps[at]);
-    }
-    says[0].keys = NULL;
-    CHECK_STATUS(quorate_cluster_fix_with_databases(says, 1, 16, &steps), QUORATE_ERR_NULL);
-    CHECK_STATUS(quorate_cluster_fix(says, 1, &steps), QUORATE_ERR_NULL);
 }
 
 static void states(network *net) {
@@ -495,7 +368,6 @@ int main(void) {
     failover(net);
     restart(net);
     reshard(net);
-    fix(net);
     states(net);
     messages(net);
     misuse();

@@ -15,16 +15,10 @@ import {
   SlotMap,
   commandInfo,
   createCluster,
-  creationSteps,
   decide,
-  fix,
   keySlot,
   keysOf,
   merge,
-  migrateSlots,
-  migrationOver,
-  moveSlot,
-  moveSlots,
   parseRedirect,
   plan,
   rebalance,
@@ -339,7 +333,7 @@ test("commands share connections, and are given up", () => {
   assert.equal(blocking, true);
   router.cancel(waits);
   assert.deepEqual(router.clone().drain(), []);
-  assert.deepEqual(router.drain({ connections: true }), [{ kind: "close", id }]);
+  assert.deepEqual(router.drain(), [{ kind: "close", id }]);
   assert.throws(() => router.cancel(waits), code("unknown_request"));
   router.lost(id, true, 0);
   router.submit(["INCR", "foo"], 0);
@@ -347,7 +341,7 @@ test("commands share connections, and are given up", () => {
   assert.equal(sent.blocking, false);
   router.reply(sent.id, new ReplyError("MOVED 12182 b:1"), 0);
   assert.equal(router.clone().poll(), undefined);
-  assert.deepEqual(router.drain({ connections: true }), [{ kind: "reconnect", node: { host: "b", port: 1 } }]);
+  assert.deepEqual(router.drain(), [{ kind: "reconnect", node: { host: "b", port: 1 } }]);
   const late = router.submit(["GET", "bar"], 0);
   router.deadline(late, 0);
   router.drain();
@@ -407,21 +401,16 @@ test("subscriptions follow their slots", () => {
 // ---- planning
 
 const hosts = (count) => Array.from({ length: count }, (_, host) => ({ host: `10.0.0.${host + 1}`, port: 6379 }));
-const step = (step) => (step.kind === "command" ? `${step.node.host}: ${step.argv.join(" ")}` : step.kind === "migrate_keys" ? `keys of ${step.slot}: ${step.from.host} -> ${step.to.host}` : `${step.kind} ${step.nodes.length}`);
 
 test("clusters are made as the server's tool makes them", () => {
   const creation = createCluster(hosts(6), 1);
   assert.deepEqual(creation.primaries.map(({ slots }) => slots.end), [5460, 10922, 16383]);
   assert.deepEqual(creation.replicas, [{ node: 4, primary: 0 }, { node: 5, primary: 1 }, { node: 3, primary: 2 }]);
-  const steps = creationSteps(creation, hosts(6), ["n1", "n2", "n3", "n4", "n5", "n6"]).map(step);
-  assert.ok(steps[0].startsWith("10.0.0.1: CLUSTER ADDSLOTS 0 1 2 "));
-  assert.deepEqual(steps.slice(3, 4), ["10.0.0.1: CLUSTER SET-CONFIG-EPOCH 1"]);
-  assert.deepEqual(steps.slice(-5), ["await_agreement 6", "10.0.0.5: CLUSTER REPLICATE n1", "10.0.0.6: CLUSTER REPLICATE n2", "10.0.0.4: CLUSTER REPLICATE n3", "await_agreement 6"]);
   assert.throws(() => createCluster(hosts(5), 1), code("too_few_primaries"));
   assert.throws(() => createCluster([...hosts(3), hosts(1)[0]]), code("node_twice"));
 });
 
-test("slots are moved, balanced and mended", () => {
+test("reshard and rebalance choose the slots to move", () => {
   const map = two();
   const moves = reshard(map, 3, "bb");
   assert.deepEqual(moves, [0, 1, 2].map((slot) => ({ slot, from: "aa", to: "bb" })));
@@ -432,52 +421,7 @@ test("slots are moved, balanced and mended", () => {
   // 16,384 by 2.5 is 6,553.6: what rounding leaves over goes to those who want slots.
   assert.equal(rebalance(map, { weights: { aa: 1.5 }, threshold: 1 }).length, 1639);
   assert.throws(() => rebalance(map, { weights: { aa: -1 } }), code("invalid_weight"));
-  const [a, b, c] = hosts(3);
-  const [na, nb] = [{ address: a, name: "na" }, { address: b, name: "nb" }];
-  assert.deepEqual(moveSlot(7, na, nb, [c]).map(step), [
-    "10.0.0.2: CLUSTER SETSLOT 7 IMPORTING na",
-    "10.0.0.1: CLUSTER SETSLOT 7 MIGRATING nb",
-    "keys of 7: 10.0.0.1 -> 10.0.0.2",
-    "10.0.0.1: CLUSTER SETSLOT 7 NODE nb",
-    "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
-    "10.0.0.3: CLUSTER SETSLOT 7 NODE nb",
-  ]);
-  // With one database no key can be left behind, so the new owner is told first.
-  const untold = moveSlot(7, na, nb, [c]);
-  assert.deepEqual(moveSlot(7, na, nb, [c], 1), [...untold.slice(0, 3), untold[4], untold[3], untold[5]]);
-  assert.deepEqual(moveSlot(7, na, nb, [c], 16)[2], { kind: "migrate_keys_in_databases", slot: 7, databases: 16, from: a, to: b });
-  assert.throws(() => moveSlot(7, na, nb, [c], -1), ArgumentError);
-  const all = Array.from({ length: SLOTS }, (_, slot) => slot);
-  const whole = [{ address: a, name: "na", owned: all }, { address: b, name: "nb", owned: [] }];
-  assert.deepEqual(fix(whole), []);
-  const half = [{ ...whole[0], migrating: [[7, "nb"]], keys: [[7, 2]] }, { ...whole[1], importing: [[7, "na"]] }];
-  assert.equal(fix(half, 16)[1].kind, "migrate_keys_in_databases");
-  assert.deepEqual(fix(half, 1).slice(2), fix(half).slice(2).reverse());
-  assert.deepEqual(fix(half).map(step), [
-    "await_epochs 2",
-    "keys of 7: 10.0.0.1 -> 10.0.0.2",
-    "10.0.0.1: CLUSTER SETSLOT 7 NODE nb",
-    "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
-  ]);
-});
-
-test("a plan that could lose keys or fail halfway is refused", () => {
-  const [a, b] = hosts(2);
-  const map = SlotMap.fromNodes("na 10.0.0.1:6379@2 master - 0 0 1 connected 0-16382\nnb 10.0.0.2:6379@2 master - 0 0 2 connected 16383", a);
-  const nodes = [{ address: a, name: "na", owned: Array.from({ length: SLOTS - 1 }, (_, slot) => SLOTS - 2 - slot) }];
-  assert.throws(() => fix(nodes, 1, { maps: [map] }), code("primary_unreachable"));
-  assert.deepEqual(fix(nodes, 1, { maps: [map], force: true }).map(step).slice(2), ["10.0.0.1: CLUSTER SETSLOT 16383 NODE na", "await_epochs 1"]);
-  assert.throws(() => fix(nodes, 1, { map }), ArgumentError);
-
-  const one = moveSlot(7, { address: a, name: "na" }, { address: b, name: "nb" }, [], 1);
-  const checks = [{ kind: "await_agreement", nodes: [a, b] }, one[1]];
-  assert.deepEqual(moveSlots(map, [{ slot: 7, from: "na", to: "nb" }], 1), one.toSpliced(3, 0, ...checks));
-  assert.deepEqual(rebalance(map, { weights: new Map([["nb", 0]]) }), [{ slot: 16383, from: "nb", to: "na" }]);
-  assert.throws(() => moveSlots(map, [{ slot: 7, from: "nb", to: "na" }]), code("not_owner"));
-
-  const named = ["x", "y", "z"].map((host) => ({ host, port: 1 }));
-  assert.throws(() => creationSteps(createCluster(named), named, ["a", "b", "c"]), code("invalid_nodes"));
-  assert.equal(step(creationSteps(createCluster(named), named, ["a", "b", "c"], { ip: "10.0.0.1", busPort: 7 })[6]), "y: CLUSTER MEET 10.0.0.1 1 7");
+  assert.equal(rebalance(map, { weights: new Map([["aa", 0]]) }).length, 8192);
 });
 
 test("what a node does with a command, in the server's words", () => {
@@ -491,23 +435,6 @@ test("what a node does with a command, in the server's words", () => {
   assert.equal(decide(5, importing, { keys: 2, missingKeys: 1, asking: true }).kind, "try_again");
   assert.equal(decide(5, { owner: "me" }, { keys: 1, pubsubShard: true, clusterDown: true }).kind, "serve");
   assert.throws(() => decide(5, { owner: "you" }, { keys: 1 }), ArgumentError);
-});
-
-test("slots move as a whole where servers can do that", () => {
-  const text = "na 10.0.0.1:1@2 master - 0 0 1 connected 0-9999\nnb 10.0.0.2:1@2 master - 0 0 2 connected 10000-16383";
-  const map = SlotMap.fromNodes(text, { host: "10.0.0.1", port: 1 });
-  const moves = [7, 5, 6, 9].map((slot) => ({ slot, from: "na", to: "nb" }));
-  const [move, wait, agree] = migrateSlots(map, moves, "valkey");
-  assert.equal(move.argv.join(" "), "CLUSTER MIGRATESLOTS SLOTSRANGE 5 7 9 9 NODE nb");
-  assert.deepEqual([wait.kind, wait.node, wait.argv.join(" ")], ["await_migration", { host: "10.0.0.1", port: 1 }, "CLUSTER GETSLOTMIGRATIONS"]);
-  assert.equal(agree.kind, "await_agreement");
-  assert.equal(migrateSlots(map, moves, "redis")[0].argv.join(" "), "CLUSTER MIGRATION IMPORT 5 7 9 9");
-  assert.throws(() => migrateSlots(map, [], "valkey"), { code: "no_slots" });
-  assert.throws(() => migrateSlots(map, moves, "keydb"), ArgumentError);
-  // As Valkey 9.1.2 answers, in RESP2 and RESP3.
-  assert.equal(migrationOver([["create_time", 1, "state", "replicating", "message", ""]]), false);
-  assert.equal(migrationOver([new Map([["create_time", 1], ["state", "success"], ["message", ""]])]), true);
-  assert.throws(() => migrationOver([["create_time", 1, "state", "failed", "message", "no memory"]]), { code: "migration_failed", message: /no memory/ });
 });
 
 test("only a goal that moves keys may allow large keys", () => {

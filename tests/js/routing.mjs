@@ -93,7 +93,6 @@ export const commands = {
   },
 };
 
-const all = { connections: true };
 
 function played(api, router, lines, way) {
   const found = [];
@@ -106,8 +105,8 @@ function played(api, router, lines, way) {
       router = again;
     }
     const outputs = [];
-    if (way === "poll") for (let output = router.poll(all); output !== undefined; output = router.poll(all)) outputs.push(output);
-    else outputs.push(...router.drain(all));
+    if (way === "poll") for (let output = router.poll(); output !== undefined; output = router.poll()) outputs.push(output);
+    else outputs.push(...router.drain());
     found.push(...outputs.map((output) => told(api, output)));
   }
   found.push(`next ${router.nextTickMs ?? "none"}`);

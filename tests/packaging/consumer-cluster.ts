@@ -1,9 +1,9 @@
 // What an application may write with the cluster's entries, as the strictest compiler sees it.
-import { ClusterError, ReadRouter, Router, ShardSubscriptions, SlotMap, createCluster, decide, fix, keySlot, keysOf, merge, parseRedirect, plan } from "quorate/cluster";
+import { ClusterError, ReadRouter, Router, ShardSubscriptions, SlotMap, createCluster, decide, keySlot, keysOf, merge, parseRedirect, plan } from "quorate/cluster";
 import type {
-  Address, Asked, Balance, Change, ClusterNode, CommandInfo, ConnectionOutput, Coverage, Creation, Decision, Done, Health, KeyAccess, KeyPosition, KeySpec, MapChanged,
-  Merged, Moved, NamedNode, NodeRole, NodeSlots, OpenSlot, Owner, Part, PartFailure, Plan, ReadPolicy, Redirect, RefreshMap, RequestPolicy, ResponsePolicy,
-  RouterConfig, RouterOutput, Scope, SendCommand, Shard, SlotMove, SlotRange, SlotServing, Slots, Step, StepInDatabases, SubscriptionOutput,
+  Address, Asked, Balance, Change, ClusterNode, CommandInfo, Coverage, Creation, Decision, Done, Health, KeyAccess, KeyPosition, KeySpec, MapChanged,
+  Merged, Moved, NodeRole, OpenSlot, Owner, Part, PartFailure, Plan, ReadPolicy, Redirect, RefreshMap, RequestPolicy, ResponsePolicy,
+  RouterConfig, RouterOutput, Scope, SendCommand, Shard, SlotMove, SlotRange, SlotServing, Slots, SubscriptionOutput,
 } from "quorate/cluster";
 import * as slim from "quorate/cluster/slim";
 import { Message, Node, NodeError, NodeFlags } from "quorate/cluster/node";
@@ -27,7 +27,7 @@ router.deadline(request, 1_000);
 router.cancel(request);
 
 /** Every output, taken apart: nothing is left at the end. */
-export function perform(output: RouterOutput | ConnectionOutput): string | Uint8Array {
+export function perform(output: RouterOutput): string | Uint8Array {
   switch (output.kind) {
     case "send":
       return output.readonly || output.blocking ? `${output.id + output.replies} ${output.node.host}` : output.bytes;
@@ -73,28 +73,8 @@ const decision: Decision = decide(1, { owner: { kind: "other", address: asked } 
 const creation: Creation = createCluster([asked], 1);
 const accesses: KeyAccess[] = keysOf(["GET", "a"]).flatMap(({ access }) => access);
 
-export function carryOut(step: StepInDatabases): string {
-  switch (step.kind) {
-    case "command":
-      return step.argv.join(" ");
-    case "migrate_keys":
-      return `${step.slot} ${step.from.host} ${step.to.host}`;
-    case "migrate_keys_in_databases":
-      return `${step.slot} ${step.databases + 1}`;
-    case "await_agreement":
-    case "await_epochs":
-      return `${step.nodes.length}`;
-  }
-  const nothing: never = step;
-  return nothing;
-}
-
-// Programs that know of no more outputs and steps than there were first take what is given without asking for more.
 const outputs: RouterOutput[] = router.drain();
-const all: (RouterOutput | ConnectionOutput)[] = router.drain({ connections: true });
-const steps: Step[] = fix([]);
-const more: StepInDatabases[] = fix([], 16);
-console.log(outputs.length + all.length + steps.length + more.length);
+console.log(outputs.length);
 
 const subscriptions = new ShardSubscriptions();
 export function listen(output: SubscriptionOutput): string {
@@ -170,7 +150,7 @@ new Router({ seed: 1 });
 
 export const errors: (typeof ClusterError | typeof NodeError)[] = [ClusterError, NodeError];
 export type Rest = [
-  Asked, Balance, CommandInfo, Coverage, Done, Health, KeyPosition, KeySpec, MapChanged, Merged, NamedNode, NodeRole, NodeSlots, OpenSlot, Owner, Part,
+  Asked, Balance, CommandInfo, Coverage, Done, Health, KeyPosition, KeySpec, MapChanged, Merged, NodeRole, OpenSlot, Owner, Part,
   PartFailure, RefreshMap, RequestPolicy, ResponsePolicy, Scope, SendCommand, Shard, SlotMove, SlotRange, SlotServing, Slots,
 ];
 export { accesses, creation, decision, loaded, moved, peer, reply, same, status, zone };

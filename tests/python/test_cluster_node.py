@@ -8,7 +8,7 @@ from collections import Counter
 from typing import Any
 
 import pytest
-from quorate.cluster import ClusterError, planning, tag_for_slot
+from quorate.cluster import ClusterError, tag_for_slot
 from quorate.cluster.node import (
     BecomePrimary,
     BecomeReplicaOf,
@@ -140,17 +140,15 @@ def test_nodes_of_a_healthy_cluster_agree_on_roles_and_slots(net: Net) -> None:
     assert became == [(3 + index, name(index)) for index in range(3)]
 
 
-def test_a_plan_moves_a_slot_unless_keys_are_left(net: Net) -> None:
-    source, target = ((("127.0.0.1", 7000 + index), name(index)) for index in (0, 1))
-    steps = planning.move_slot(42, source, target, [("127.0.0.1", 7002)])
+def test_a_slot_moves_unless_keys_are_left(net: Net) -> None:
+    steps = [(1, "IMPORTING", name(0)), (0, "MIGRATING", name(1)), *((index, "NODE", name(1)) for index in range(3))]
 
     def first_error() -> ReplyError | None:
-        for step in steps:
-            if isinstance(step, planning.Command):
-                reply = net.nodes[step.node.port - 7000].command(step.argv, net.now)
-                net.run(100)
-                if isinstance(reply, ReplyError):
-                    return reply
+        for index, state, node in steps:
+            reply = net.nodes[index].command(["CLUSTER", "SETSLOT", "42", state, node], net.now)
+            net.run(100)
+            if isinstance(reply, ReplyError):
+                return reply
         return None
 
     net.nodes[0].set_keys(42, 1)

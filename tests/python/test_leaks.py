@@ -15,7 +15,7 @@ from quorate import cluster, raft, revision, sentinel, sim
 from quorate.cluster import group_by_slot, key_slots
 from quorate.cluster.node import Config as NodeConfig
 from quorate.cluster.node import Message, Node
-from quorate.cluster.planning import move_slot
+from quorate.cluster.planning import create
 from quorate.compat import hiredis
 from quorate.resp import (
     Attributed,
@@ -298,7 +298,7 @@ WORKS = {
     "clients of etcd": calls(lambda: [repr(output) for output in etcd.Client.from_state(MUTEX_STATE).drain()]),
     "refused requests": calls(lambda: STORE.txn([revision.Compare("a")], [revision.PutRequest("")]), revision.RevisionError),
     "refused answers": calls(lambda: etcd.Observer("e").watched("<html>", now=0), revision.RevisionError),
-    "steps": calls(lambda: move_slot(5, (A, "aa"), (B, "bb"), [A])),
+    "creations": calls(lambda: create([A, B, ("c", 1)])),
     "nodes of a cluster": calls(lambda: [repr(output) for output in Node.from_state(NODE_STATE).drain()]),
     "refused bytes of the bus": calls(lambda: Message.decode(b"RCmb"), cluster.node.BusError),
     "decoders": calls(lambda: Decoder(encoding="utf-8").feed(b"*2\r\n:1\r\n")),

@@ -280,7 +280,7 @@ def route() -> bytes:
                 assert_type(id, int)
     assert_type(cluster.ShardSubscriptions().poll(), cluster.SubscriptionOutput | None)
     founders = [("a", port) for port in range(1, 4)]
-    assert_type(cluster.planning.create(founders, 0).steps(founders, [], ip="10.0.0.1"), list[cluster.planning.Step])
+    assert_type(cluster.planning.create(founders, 0), cluster.planning.Creation)
     member = bus.Node(bus.Config(id="a" * 40, port=7000, seed=1), 0)
     for said in member.drain():
         match said:

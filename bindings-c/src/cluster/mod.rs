@@ -17,7 +17,6 @@ pub mod operation;
 #[cfg(feature = "cluster")]
 pub mod plan;
 #[cfg(feature = "cluster")]
-pub mod planning;
 #[cfg(feature = "cluster")]
 pub mod pubsub;
 #[cfg(feature = "cluster")]

@@ -7,7 +7,6 @@ use quorate::cluster::Address;
 use quorate::cluster::operation::{Cause, Config, Error, Goal, Operation, Output};
 
 use super::address::quorate_cluster_address;
-use super::planning::quorate_cluster_weight;
 use crate::boundary;
 use crate::bytes::{each, quorate_bytes, required, slice};
 use crate::error::*;
@@ -43,6 +42,16 @@ pub enum quorate_cluster_goal_kind {
     /// {@core} `weights` has `count` elements.
     QUORATE_CLUSTER_GOAL_REBALANCE = 6,
     QUORATE_CLUSTER_GOAL_FIX = 7,
+}
+
+/// The weight of one primary in a rebalance.
+#[derive(Clone, Copy)]
+#[repr(C)]
+pub struct quorate_cluster_weight {
+    /// The primary's node ID, NUL-terminated.
+    pub id: *const c_char,
+    /// The relative share of slots. An unlisted primary has weight 1. A primary with weight 0 gives up all its slots.
+    pub weight: f32,
 }
 
 /// {@core cluster::operation::Goal} The fields that its kind does not use must be zero.
@@ -116,6 +125,8 @@ pub struct quorate_cluster_operation_config {
     pub dry_run: u8,
     pub force: u8,
     pub atomic: u8,
+    pub allow_large_keys: u8,
+    pub allow_eviction: u8,
 }
 
 /// The kind of an operation's output. {@members cluster::operation::Output}
@@ -246,6 +257,8 @@ pub unsafe extern "C" fn quorate_cluster_operation_config_init(
             dry_run: defaults.dry_run.into(),
             force: defaults.force.into(),
             atomic: defaults.atomic.into(),
+            allow_large_keys: defaults.allow_large_keys.into(),
+            allow_eviction: defaults.allow_eviction.into(),
         };
         // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, settings) }.map(|()| QUORATE_OK)
@@ -266,28 +279,6 @@ pub unsafe extern "C" fn quorate_cluster_operation_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the header requires the same of both functions.
-    boundary::status(|| unsafe {
-        Ok(quorate_cluster_operation_new_allowing(
-            config, goal, 0, 1, now, operation, error, cap,
-        ))
-    })
-}
-
-/// Starts an operation like quorate_cluster_operation_new, with two more settings. With `large_keys`, it moves a key
-/// that may block its nodes for longer than the node timeout. With `eviction`, which the other function sets, a
-/// receiver may evict keys to make room.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_operation_new_allowing(
-    config: *const quorate_cluster_operation_config,
-    goal: *const quorate_cluster_goal,
-    large_keys: u8,
-    eviction: u8,
-    now: u64,
-    operation: *mut *mut quorate_cluster_operation,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
     // SAFETY: the header requires that `config` and `goal` are NULL or readable, with valid pointers, `operation` is
     // NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
@@ -298,8 +289,8 @@ pub unsafe extern "C" fn quorate_cluster_operation_new_allowing(
             config.password = read_optional(given.password)?.map(String::from);
             (config.timeout_ms, config.keys_per_migrate) = (given.timeout_ms, given.keys_per_migrate);
             (config.dry_run, config.force, config.atomic) = (given.dry_run != 0, given.force != 0, given.atomic != 0);
-            config.allow_large_keys = large_keys != 0;
-            config.allow_eviction = eviction != 0;
+            config.allow_large_keys = given.allow_large_keys != 0;
+            config.allow_eviction = given.allow_eviction != 0;
             match required(goal)?.to_core() {
                 Err(QUORATE_ERR_INVALID_ARGUMENT) => Ok(Err(Cause::InvalidConfig(
                     "the goal's fields do not fit its kind".into(),

@@ -7,21 +7,8 @@ export { type Part, type Plan, type ReadPolicy, ReadRouter, type Scope, merge, p
 export {
   type Balance,
   type Creation,
-  type FixOptions,
-  type Meeting,
-  type NamedNode,
-  type NodeSlots,
   type SlotMove,
-  type Step,
-  type StepInDatabases,
-  type StepOfMigration,
   createCluster,
-  creationSteps,
-  fix,
-  migrateSlots,
-  migrationOver,
-  moveSlot,
-  moveSlots,
   rebalance,
   reshard,
 } from "./planning.js";
@@ -29,9 +16,7 @@ export { ShardSubscriptions, type SubscriptionOutput, type Word } from "./pubsub
 export { parseRedirect } from "./redirect.js";
 export {
   type CloseConnection,
-  type ConnectionOutput,
   type Done,
-  type Drained,
   type MapChanged,
   type ReconnectNode,
   type RefreshMap,

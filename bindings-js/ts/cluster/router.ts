@@ -100,16 +100,7 @@ export interface CloseConnection {
 }
 
 /** {@core cluster::RouterOutput} `kind` identifies the variant. */
-export type RouterOutput = SendCommand | RefreshMap | Done | MapChanged;
-
-/** What is to become of connections. It is given out to those who ask for it, see {@link Drained}. */
-export type ConnectionOutput = ReconnectNode | CloseConnection;
-
-/** What {@link Router.poll} and {@link Router.drain} give out. */
-export interface Drained {
-  /** Outputs about connections, too: `reconnect` and `close`. Without them a server that hangs, or was replaced behind its name, is waited for. */
-  readonly connections: true;
-}
+export type RouterOutput = SendCommand | RefreshMap | Done | MapChanged | ReconnectNode | CloseConnection;
 
 /** What an output is. Written by `src/cluster/routing/router.rs`. */
 const enum Kind {
@@ -128,7 +119,7 @@ const enum Kind {
  * ```js
  * const router = new Router({ seeds: [{ host: "10.0.0.1", port: 6379 }] });
  * const request = router.submit(["GET", "foo"], now()); // 1. a command
- * for (const output of router.drain({ connections: true })) { // 2. do what it says
+ * for (const output of router.drain()) { // 2. do what it says
  *   switch (output.kind) {
  *     case "refresh": router.topology(SlotMap.fromSlots(await ask(output.nodes[0]), output.nodes[0]), now()); break;
  *     case "send": router.reply(output.id, await write(output.node, output.bytes), now()); break; // 3. what came of it
@@ -172,26 +163,18 @@ export class Router {
   }
 
   /** {@core} */
-  poll(what: Drained): RouterOutput | ConnectionOutput | undefined;
-  /** @deprecated It drops `reconnect` and `close`, so a hung or replaced server is waited for. Pass `{ connections: true }`. */
-  poll(): RouterOutput | undefined;
-  poll(what?: Drained): RouterOutput | ConnectionOutput | undefined {
-    let [output] = this.#take(1);
-    while (output && !isWanted(output, what)) [output] = this.#take(1);
-    return output;
+  poll(): RouterOutput | undefined {
+    return this.#take(1)[0];
   }
 
   /** All that there is to do, in order, in one crossing. */
-  drain(what: Drained): (RouterOutput | ConnectionOutput)[];
-  /** @deprecated It drops `reconnect` and `close`, so a hung or replaced server is waited for. Pass `{ connections: true }`. */
-  drain(): RouterOutput[];
-  drain(what?: Drained): (RouterOutput | ConnectionOutput)[] {
-    return this.#take(ALL).filter((output) => isWanted(output, what));
+  drain(): RouterOutput[] {
+    return this.#take(ALL);
   }
 
-  #take(max: number): (RouterOutput | ConnectionOutput)[] {
+  #take(max: number): RouterOutput[] {
     const router = this.#handle.live;
-    const outputs: (RouterOutput | ConnectionOutput)[] = [];
+    const outputs: RouterOutput[] = [];
     const count = ask(() => router.drain(max));
     if (count === 0) return outputs;
     const reader = new Reader(fromOutbox(), this.#replies);
@@ -370,11 +353,7 @@ function request(submit: () => number): number {
   return request;
 }
 
-function isWanted({ kind }: RouterOutput | ConnectionOutput, what: Drained | undefined): boolean {
-  return what?.connections === true || (kind !== "reconnect" && kind !== "close");
-}
-
-function read(reader: Reader): RouterOutput | ConnectionOutput {
+function read(reader: Reader): RouterOutput {
   const kind = reader.byte() as Kind;
   if (kind === Kind.Send) {
     const marks = reader.byte();

@@ -464,7 +464,7 @@ class PlanningError(ClusterError, ValueError):
     """A plan for a cluster cannot be made or completed.
 
     Codes: ``too_few_primaries``, ``node_twice``, ``no_such_primary``, ``to_itself``, ``slot_unassigned``, ``no_slots``,
-    ``invalid_weight``, ``migration_failed``, ``primary_unreachable``, ``slot_open``, ``not_owner``, ``invalid_nodes``.
+    ``invalid_weight``, ``migration_failed``, ``primary_unreachable``, ``slot_open``, ``invalid_nodes``.
     """
 
 

@@ -53,7 +53,7 @@ impl ClusterOperation {
     #[new]
     #[pyo3(signature = (
         seeds, goal, now, *, username=None, password=None, dry_run=false, force=false, atomic=true, timeout_ms=None,
-        keys_per_migrate=None, allow_large_keys=false, allow_eviction=true
+        keys_per_migrate=None, allow_large_keys=false, allow_eviction=false
     ))]
     #[expect(clippy::too_many_arguments, reason = "they are Python's keyword arguments")]
     fn new(

@@ -580,8 +580,6 @@ macro_rules! choice {
     };
 }
 
-pub(crate) use choice;
-
 choice!(
     /// The Python type that RESP3 maps become.
     Maps,

@@ -2,7 +2,7 @@
 
 use quorate::cluster::bus::{Message, NodeId};
 use quorate::cluster::node::{Config, Node, Output};
-use quorate::cluster::planning::{self, Balance, NodeSlots};
+use quorate::cluster::planning::{self, Balance};
 use quorate::cluster::{Address, SlotMap};
 use quorate::resp::{Decoder, Limits};
 
@@ -20,7 +20,6 @@ pub(crate) fn nodes(data: &[u8]) {
     }
     for map in maps.iter().flatten() {
         let _ = planning::rebalance(map, &Balance::default());
-        let _ = NodeSlots::from_map(map);
     }
     if let Some(mut node) = str::from_utf8(data).ok().and_then(|text| restore(text).ok()) {
         run(&mut node);

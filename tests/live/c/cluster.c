@@ -108,11 +108,11 @@ static quorate_cluster_map *view(cluster *it, int node) {
     return map;
 }
 
-/* Waits until all nodes that answer take the cluster to be well, and know so many nodes that do. */
-static void settle(cluster *it, size_t wanted, bool serving) {
+/* Waits until all nodes take the cluster to be well, and know each other. */
+static void settle(cluster *it) {
     uint64_t end = now_ms() + PATIENCE_MS;
     size_t well = 0;
-    while (well < wanted && now_ms() < end) {
+    while (well < NODES && now_ms() < end) {
         const struct timespec pause = {0, 25000000};
         int node;
         for (well = 0, node = 0; node < NODES; node++) {
@@ -120,22 +120,22 @@ static void settle(cluster *it, size_t wanted, bool serving) {
             const quorate_cluster_map_node *nodes = NULL;
             quorate_cluster_coverage coverage = {0};
             size_t count = 0, online = 0, at;
-            bool ok = !serving;
+            bool ok = false;
             quorate_cluster_map_nodes(map, &nodes, &count);
             quorate_cluster_map_coverage(map, &coverage);
             for (at = 0; at < count; at++) {
                 online += nodes[at].health == QUORATE_CLUSTER_ONLINE;
             }
             quorate_cluster_map_free(map);
-            if (serving && map != NULL) {
+            if (map != NULL) {
                 quorate_resp_value info = tell_words(it, &it->addresses[node], "CLUSTER", "INFO");
                 ok = info.len > 16 && memcmp(info.data, "cluster_state:ok", 16) == 0;
             }
-            well += ok && online == wanted && coverage.assigned == QUORATE_CLUSTER_SLOTS && coverage.unserved == 0;
+            well += ok && online == NODES && coverage.assigned == QUORATE_CLUSTER_SLOTS && coverage.unserved == 0;
         }
         nanosleep(&pause, NULL);
     }
-    CHECK(well == wanted);
+    CHECK(well == NODES);
 }
 
 static int owner(cluster *it, uint32_t slot) {
@@ -215,59 +215,57 @@ static void traffic(cluster *it) {
 }
 
 /* Moves a few keys of a slot, and says whether there were any. */
-static bool migrate_some(cluster *it, const quorate_cluster_step *step) {
+static bool migrate_some(cluster *it, uint32_t moving, const quorate_cluster_address *from, const quorate_cluster_address *to) {
     char slot[8], port[8];
     quorate_bytes args[12] = {bytes_of("CLUSTER"), bytes_of("GETKEYSINSLOT"), {NULL, 0}, bytes_of("5")};
     quorate_resp_value keys, key;
     quorate_resp_cursor cursor;
     size_t count = 7;
-    snprintf(slot, sizeof slot, "%u", step->slot);
-    snprintf(port, sizeof port, "%u", step->to.port);
+    snprintf(slot, sizeof slot, "%u", moving);
+    snprintf(port, sizeof port, "%u", to->port);
     args[2] = bytes_of(slot);
-    keys = tell(it, &step->node, args, 4);
+    keys = tell(it, from, args, 4);
     if (keys.elements == 0) {
         return false;
     }
-    const quorate_resp_decoder *decoder = connect_to(&it->admin, &step->node, false)->decoder;
-    args[0] = bytes_of("MIGRATE"), args[1] = bytes_of(step->to.host), args[2] = bytes_of(port), args[3] = bytes_of("");
+    const quorate_resp_decoder *decoder = connect_to(&it->admin, from, false)->decoder;
+    args[0] = bytes_of("MIGRATE"), args[1] = bytes_of(to->host), args[2] = bytes_of(port), args[3] = bytes_of("");
     args[4] = bytes_of("0"), args[5] = bytes_of("5000"), args[6] = bytes_of("KEYS");
     quorate_resp_children(decoder, &keys, &cursor);
     while (quorate_resp_next(decoder, &cursor, &key) == QUORATE_OK) {
         args[count].data = key.data;
         args[count++].len = key.len;
     }
-    key = tell(it, &step->node, args, count);
+    key = tell(it, from, args, count);
     CHECK_BYTES(key.data, key.len, "OK");
     return true;
 }
 
-/* Carries out a plan; the client goes on in between, if there is one. */
-static void run_steps(cluster *it, quorate_cluster_steps *steps) {
-    quorate_cluster_step step;
-    while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK) {
-        if (step.kind == QUORATE_CLUSTER_STEP_COMMAND) {
-            connection *link = connect_to(&it->admin, &step.node, false);
-            quorate_resp_value reply;
-            CHECK(link != NULL && write_all(link, step.wire) && receive(link, &reply) && !quorate_resp_is_error(&reply));
-        } else if (step.kind == QUORATE_CLUSTER_STEP_MIGRATE_KEYS) {
-            while (migrate_some(it, &step)) {
-                traffic(it);
-            }
-        } else {
-            CHECK(step.kind == QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT || step.kind == QUORATE_CLUSTER_STEP_AWAIT_EPOCHS);
-            settle(it, step.node_count, false);
-        }
-        if (it->client.router != NULL) {
-            traffic(it);
-        }
+/* Tells a node the state of a slot. The client then goes on. */
+static void set_slot(cluster *it, int node, uint32_t slot, const char *state, int peer) {
+    char number[8];
+    snprintf(number, sizeof number, "%u", slot);
+    quorate_bytes args[5] = {bytes_of("CLUSTER"), bytes_of("SETSLOT"), bytes_of(number), bytes_of(state), bytes_of(it->ids[peer])};
+    quorate_resp_value reply = tell(it, &it->addresses[node], args, 5);
+    CHECK_BYTES(reply.data, reply.len, "OK");
+    traffic(it);
+}
+
+/* The new owner is told first, so that the client is not sent in a circle. */
+static void move_slot(cluster *it, uint32_t slot, int from, int to) {
+    set_slot(it, to, slot, "IMPORTING", from);
+    set_slot(it, from, slot, "MIGRATING", to);
+    while (migrate_some(it, slot, &it->addresses[from], &it->addresses[to])) {
+        traffic(it);
     }
-    quorate_cluster_steps_free(steps);
+    set_slot(it, to, slot, "NODE", to);
+    set_slot(it, from, slot, "NODE", to);
+    set_slot(it, owner(it, 10924), slot, "NODE", to);
 }
 
 /* Returns false if a server does not start. Its log is in the output. */
 static bool start(cluster *it) {
-    const char *ids[NODES];
-    quorate_cluster_steps *steps = NULL;
+    char create[256] = "redis-cli --cluster create";
     int node;
     strcpy(it->folder, "/tmp/quorate-live-c-XXXXXX");
     CHECK(mkdtemp(it->folder) != NULL);
@@ -288,11 +286,10 @@ static bool start(cluster *it) {
             return false;
         }
         memcpy(it->ids[node], id.data, id.len);
-        ids[node] = it->ids[node];
+        snprintf(create + strlen(create), sizeof create - strlen(create), " 127.0.0.1:%u", it->addresses[node].port);
     }
-    CHECK_STATUS(quorate_cluster_create(it->addresses, ids, NODES, 1, 1, &steps, NULL, 0), QUORATE_OK);
-    run_steps(it, steps);
-    settle(it, NODES, true);
+    CHECK_INT(system(strcat(create, " --cluster-replicas 1 --cluster-yes >/dev/null")), 0);
+    settle(it);
     return true;
 }
 
@@ -357,15 +354,9 @@ static unsigned answered(cluster *it, int node, const char *error) {
 static void reshard(cluster *it) {
     int from = owner(it, 0), to = owner(it, 5462), at;
     for (at = 0; at < 2 * MOVING; at++) {
-        quorate_cluster_map *map = view(it, to);
-        quorate_cluster_steps *steps = NULL;
         uint32_t slot = (uint32_t)(at % MOVING);
         int target = at < MOVING ? to : from;
-        CHECK_STATUS(quorate_cluster_move_slot(map, (uint16_t)slot, it->ids[target], &steps, NULL, 0), QUORATE_OK);
-        quorate_cluster_map_free(map);
-        /* Clients are running, so the new owner must be told first: otherwise a slow step would use up their redirects. */
-        CHECK_STATUS(quorate_cluster_steps_with_databases(steps, 1), QUORATE_OK);
-        run_steps(it, steps);
+        move_slot(it, slot, at < MOVING ? from : to, target);
         CHECK_INT(owner(it, slot), target);
     }
     CHECK_INT(it->unknown, 0);

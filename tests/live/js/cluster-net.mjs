@@ -1,6 +1,6 @@
-// A real Redis Cluster on loopback, made and changed by our own plans.
+// A real Redis Cluster on loopback.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -8,7 +8,8 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { SlotMap, createCluster, creationSteps, moveSlot } from "quorate/cluster";
+import { promisify } from "node:util";
+import { SlotMap } from "quorate/cluster";
 import { Decoder, ReplyError, encodeCommand } from "quorate/resp";
 
 /** How long anything is waited for, in milliseconds. It is a limit for what hangs, and no measure. */
@@ -48,15 +49,6 @@ export async function tell({ host, port }, ...argv) {
 /** What a node says in `CLUSTER NODES`. */
 async function view(node) {
   return SlotMap.fromNodes(await tell(node, "CLUSTER", "NODES"), node);
-}
-
-/** Whose slots are whose, and who copies whom, as text that can be compared. */
-function owners(map) {
-  const name = (place) => map.node(place).id;
-  return map.ranges().map(({ slots, shard }) => {
-    const { primary, replicas } = map.shards()[shard];
-    return `${slots.start}-${slots.end} ${name(primary)} ${replicas.map(name).sort()}`;
-  }).join("\n");
 }
 
 /** Resolves to whether a socket could bind its port. */
@@ -118,30 +110,14 @@ export class Cluster {
   }
 
   async #create() {
-    const creation = createCluster(this.nodes, 1, 1);
-    await this.run(creationSteps(creation, this.nodes, this.ids));
+    const addresses = this.nodes.map(({ host, port }) => `${host}:${port}`);
+    await promisify(execFile)("redis-cli", ["--cluster", "create", ...addresses, "--cluster-replicas", "1", "--cluster-yes"]);
     await until("a cluster that is well", async () => {
       const infos = await Promise.all(this.nodes.map((node) => tell(node, "CLUSTER", "INFO")));
       // A replica is among the answers to `CLUSTER SLOTS` once it has its data.
       const maps = await Promise.all(this.nodes.map(async (node) => SlotMap.fromSlots(await tell(node, "CLUSTER", "SLOTS"), node)));
       return infos.every((info) => info.includes("cluster_state:ok")) && maps.every((map) => map.nodes().length === 6);
     });
-  }
-
-  /** Carries out steps of a plan, in order. */
-  async run(steps) {
-    for (const step of steps) {
-      if (step.kind === "command") await tell(step.node, ...step.argv);
-      else if (step.kind === "migrate_keys") while ((await this.migrate(step.slot, step.from, step.to, 10)) > 0);
-      else {
-        assert.equal(step.kind, "await_agreement");
-        await until("agreement", async () => {
-          const views = await Promise.all(step.nodes.map(view));
-          const [first, ...others] = views.map(owners);
-          return views.every((map) => map.nodes().length === step.nodes.length) && others.every((each) => each === first);
-        });
-      }
-    }
   }
 
   /** Moves some keys of a slot, and says how many. */
@@ -151,12 +127,21 @@ export class Cluster {
     return keys.length;
   }
 
-  /** The steps that move a slot from a node to another; nodes go by their places. */
-  steps(slot, from, to) {
-    const named = (place) => ({ address: this.nodes[place], name: this.ids[place] });
-    const others = this.primaries.filter((place) => place !== from && place !== to).map((place) => this.nodes[place]);
-    // Clients are running, so the new owner must be told first: otherwise a slow step would use up their redirects.
-    return moveSlot(slot, named(from), named(to), others, 1);
+  /** Begins to move a slot, and leaves all its keys at the source. Nodes go by their places. */
+  async openSlot(slot, from, to) {
+    await tell(this.nodes[to], "CLUSTER", "SETSLOT", slot, "IMPORTING", this.ids[from]);
+    await tell(this.nodes[from], "CLUSTER", "SETSLOT", slot, "MIGRATING", this.ids[to]);
+  }
+
+  /** Moves an open slot's remaining keys. The new owner is told first, so that clients are not sent in a circle. */
+  async finishMove(slot, from, to) {
+    while ((await this.migrate(slot, this.nodes[from], this.nodes[to], 10)) > 0);
+    for (const place of new Set([to, from, ...this.primaries])) await tell(this.nodes[place], "CLUSTER", "SETSLOT", slot, "NODE", this.ids[to]);
+  }
+
+  async moveSlot(slot, from, to) {
+    await this.openSlot(slot, from, to);
+    await this.finishMove(slot, from, to);
   }
 
   /** Learns who is a primary, and which replica each has. */

@@ -92,16 +92,15 @@ test("requests go on while slots move and primaries hand over", { skip, timeout:
 
   // There and back.
   for (const [source, target] of [[from, to], [to, from]]) {
-    for (const slot of moving) await cluster.run(cluster.steps(slot, source, target));
+    for (const slot of moving) await cluster.moveSlot(slot, source, target);
     await traffic.goOn(50);
   }
 
   // A slot stays open, with some of its keys on either side (ASK).
-  const steps = cluster.steps(moving[0], from, to);
-  await cluster.run(steps.slice(0, 2));
+  await cluster.openSlot(moving[0], from, to);
   assert.equal(await cluster.migrate(moving[0], cluster.nodes[from], cluster.nodes[to], 30), 30);
   await traffic.goOn(100);
-  await cluster.run(steps.slice(2));
+  await cluster.finishMove(moving[0], from, to);
 
   // A replica takes over by agreement.
   const [heir] = cluster.replicas.get(to);
@@ -211,7 +210,7 @@ test("sharded subscriptions go where their slot goes", { skip, timeout: 90_000 }
   await until("a message", () => subscriber.messages.length === 1);
 
   // The server ends the subscription by itself when the slot leaves.
-  await cluster.run(cluster.steps(slot, from, to));
+  await cluster.moveSlot(slot, from, to);
   await until("an interruption", () => subscriber.happened.length >= 3 && standing());
   assert.equal(await tell(cluster.nodes[to], "SPUBLISH", channel, "after"), 1);
   await until("a message", () => subscriber.messages.length === 2);

@@ -65,7 +65,7 @@ export class Client {
 
   /** Does what the router says, and looks at the clock when it wants to. */
   #work() {
-    for (const output of this.#router.drain({ connections: true })) {
+    for (const output of this.#router.drain()) {
       if (output.kind === "send") {
         this.#send(output);
       } else if (output.kind === "reconnect") {

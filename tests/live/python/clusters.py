@@ -1,28 +1,18 @@
-"""Real clusters on loopback: six servers, made one by our own plan."""
+"""Real clusters on loopback: six servers, made one by our own operation."""
 
 from __future__ import annotations
 
 import contextlib
 import signal
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from client import Client
-from quorate.cluster import Address, SlotMap, planning
+from quorate.cluster import Address, SlotMap
+from quorate.cluster.operation import Create, run
 from quorate.resp import ReplyError
 from sentinels import Process, eventually, free_port, redis_server
-from step_driver import Driver
-
-
-class StrictDriver(Driver):
-    """A driver without recovery from refused steps."""
-
-    def run_command(self, node, argv):
-        self.call(node, argv)
-
-    def resolve_duplicate(self, key, source, migrate):
-        raise AssertionError(f"BUSYKEY for {key} in {migrate} from {source}")
 
 
 class Member(Process):
@@ -97,9 +87,7 @@ class Group:
         try:
             for port in ports:
                 self.members.append(Member(folder, port, node_timeout, program, databases))
-            addresses = [member.address for member in self.members]
-            creation = planning.create(addresses, replicas, seed=1)
-            self.run(creation.steps(addresses, [member.id for member in self.members]))
+            run([member.address for member in self.members], Create(replicas))
             eventually("all are well", self.is_well)
         except BaseException:
             self.close()
@@ -131,11 +119,6 @@ class Group:
         assert replica.address is not None
         return self.at(replica.address)
 
-    def run(self, steps: Iterable[planning.Step]) -> None:
-        """Carries out steps of a plan, in order."""
-        with contextlib.closing(StrictDriver()) as driver:
-            driver.run(steps)
-
     def migrate_some(self, slot: int, from_: Address, to: Address, most: int, database: int = 0) -> int:
         """Moves some keys of a slot, and says how many."""
         keys = self.at(from_).tell_in(database, "CLUSTER", "GETKEYSINSLOT", slot, most)
@@ -143,30 +126,22 @@ class Group:
             self.at(from_).tell_in(database, "MIGRATE", to.host, to.port, "", database, 60_000, "KEYS", *keys)
         return len(keys)
 
-    def steps_of(self, slot: int, to: Member, databases: int = 0) -> list[planning.Step]:
-        """Plans a move. While clients run, pass 1 for `databases`: otherwise a slow step would use up their redirects."""
-        from_ = self.owner(slot)
-        primaries = {node.address for node in self.alive()[0].view().nodes if node.role == "primary" and node.address}
-        others = primaries - {from_.address, to.address}
-        return planning.move_slot(slot, (from_.address, from_.id), (to.address, to.id), sorted(others), databases)
+    def open_slot(self, slot: int, source: Member, target: Member) -> None:
+        """Begins a move by hand, and leaves all keys at the source."""
+        target.tell("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id)
+        source.tell("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id)
 
-    def survey(self, slot: int, databases: int = 1) -> list[planning.NodeSlots]:
-        """Returns the input of `planning.fix`, with the keys of one slot counted in the first `databases` databases."""
+    def finish_move(self, slot: int, source: Member, target: Member) -> None:
+        """Moves an open slot's remaining keys. The new owner is told first, so that clients are not sent in a circle."""
+        while self.migrate_some(slot, source.address, target.address, 10):
+            pass
+        primaries = [self.at(node.address) for node in source.view().nodes if node.role == "primary" and node.address]
+        for member in dict.fromkeys([target, source, *primaries]):
+            member.tell("CLUSTER", "SETSLOT", slot, "NODE", target.id)
 
-        def of(member: Member) -> planning.NodeSlots:
-            view = member.view()
-            mine = [one.slots for one in view.ranges() if one.shard.primary and one.shard.primary.id == member.id]
-            keys = sum(member.tell_in(database, "CLUSTER", "COUNTKEYSINSLOT", slot) for database in range(databases))
-            return planning.NodeSlots(
-                member.address,
-                member.id,
-                [owned for slots in mine for owned in slots],
-                migrating=[(one.slot, one.peer) for one in view.open_slots if one.way == "migrating"],
-                importing=[(one.slot, one.peer) for one in view.open_slots if one.way == "importing"],
-                keys=[(slot, keys)],
-            )
-
-        return [of(member) for member in self.members]
+    def move_slot(self, slot: int, source: Member, target: Member) -> None:
+        self.open_slot(slot, source, target)
+        self.finish_move(slot, source, target)
 
     def start_member(self) -> Member:
         """Starts a node that is in no cluster."""

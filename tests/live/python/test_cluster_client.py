@@ -122,8 +122,7 @@ def test_keys_of_a_migrating_slot_are_found_on_source_and_target(tmp_path: Path)
         async with client(group) as calls:
             assert await calls.call("MSET", *(word for key in keys for word in (key, 0))) == b"OK"
             from_, to = group.owner(slot), group.owner(12_000)
-            steps = group.steps_of(slot, to)
-            group.run(steps[:2])
+            group.open_slot(slot, from_, to)
             assert group.migrate_some(slot, from_.address, to.address, 2) == 2
             # The map stays as it is: ASK is about one command.
             assert [await calls.call("INCR", key) for key in keys] == [1] * 4
@@ -132,7 +131,7 @@ def test_keys_of_a_migrating_slot_are_found_on_source_and_target(tmp_path: Path)
             both = asyncio.gather(calls.call("MGET", *keys), calls.transaction(*(["INCR", key] for key in keys)))
             await asyncio.sleep(0.5)
             assert not both.done()
-            group.run(steps[2:])
+            group.finish_move(slot, from_, to)
             read, counted = await both
             assert set(read) <= {b"1", b"2"}
             assert counted == [2] * 4

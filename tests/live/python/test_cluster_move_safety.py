@@ -161,7 +161,8 @@ def test_slots_that_do_not_fit_stay_under_every_policy(group, policy, atomic):
     source.tell("SET", key(5_000, "large"), os.urandom(8_000_000))
     target.tell("CONFIG", "SET", "maxmemory-policy", policy, "maxmemory", number(target, "used_memory") + 6_000_000)
     # Without expiries, a volatile policy finds nothing to evict.
-    error = refusal(group, MoveSlots(range(5_001), target.id), atomic=atomic, allow_eviction=policy != "allkeys-lru")
+    options = {} if policy == "allkeys-lru" else {"allow_eviction": True}
+    error = refusal(group, MoveSlots(range(5_001), target.id), atomic=atomic, **options)
     assert (error.code, error.node, target.tell("DBSIZE")) == ("refused", target.address, 0)
     assert ("allow eviction" in str(error)) == (policy == "allkeys-lru")
     assert run(source.address, MoveSlots([0], target.id), atomic=atomic).problems == []
@@ -173,9 +174,9 @@ def test_evictions_are_announced_and_counted(group, caplog):
         source.pipeline([("SET", key(slot, index), os.urandom(10_000)) for index in range(10)])
     target.tell("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", number(target, "used_memory") + 5_000_000)
     goal = MoveSlots(range(100), target.id)
-    planned = run(source.address, goal, dry_run=True).problems
+    planned = run(source.address, goal, dry_run=True, allow_eviction=True).problems
     caplog.clear()
-    *warnings, count = run(source.address, goal).problems
+    *warnings, count = run(source.address, goal, allow_eviction=True).problems
     assert caplog.messages == warnings[:1]
     assert (warnings, "will evict" in planned[0]) == (planned, True)
     assert int(re.fullmatch(rf"{target.address}: evicted (\d+) keys during the move", count)[1]) > 400
@@ -191,9 +192,9 @@ def test_finishing_an_open_slot_announces_evictions(group, count, size, is_fix):
     goal, evicted = Fix() if is_fix else MoveSlots([7], target.id), {}
     assert run(source.address, goal, dry_run=True).problems == []
     leave_free(target, "allkeys-lru", count * size // 2)
-    [warning] = run(source.address, goal, dry_run=True).problems
+    [warning] = run(source.address, goal, dry_run=True, allow_eviction=True).problems
     # `run` would go on moving keys while `progress` asks the server.
-    report = drive(source.address, goal, progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")))
+    report = drive(source.address, goal, allow_eviction=True, progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")))
     assert ("will evict" in warning, evicted[warning], report.problems[0]) == (True, 0, warning)
     assert "keys during the move" in report.problems[1]
 
@@ -208,9 +209,9 @@ def test_stray_keys_cause_no_eviction_without_a_warning(group, is_allowed):
     leave_free(owner, "allkeys-lru", 11_000_000)
     for dry_run in (True, False):
         if is_allowed:
-            assert "will evict" in run(owner.address, Fix(), dry_run=dry_run).problems[0]
+            assert "will evict" in run(owner.address, Fix(), dry_run=dry_run, allow_eviction=True).problems[0]
         else:
-            error = failure(owner.address, Fix(), dry_run=dry_run, allow_eviction=False)
+            error = failure(owner.address, Fix(), dry_run=dry_run)
             assert ("allow eviction" in str(error), number(owner, "evicted_keys")) == (True, 0)
 
 
@@ -225,7 +226,7 @@ def test_fix_names_the_reason_for_a_move_that_it_undoes(group, cause):
         leave_free(target, cause, 8_000_000)
     open_slot(source, target, 9)
     for dry_run in (True, False):
-        report = run(source.address, Fix(), dry_run=dry_run, allow_eviction=False)
+        report = run(source.address, Fix(), dry_run=dry_run)
         [problem] = report.problems
         assert (key(9) if cause == "large key" else "OOM") in problem
         assert {change.split(" on ")[0] for change in report.changes} == {"close slot 9"}
@@ -343,7 +344,7 @@ def test_a_receiver_evicts_nothing_for_memory_beyond_the_keys_own(group, cause, 
             source.pipeline([("HSET", key(slot, index), *range(200)) for index in range(20)])
     target.pipeline([("SET", key(12_000, index), "kept") for index in range(100)])
     target.tell("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", number(target, "used_memory") + 9_000_000)
-    error = str(failure(source.address, MoveSlots(range(200), target.id), atomic=atomic, allow_eviction=False))
+    error = str(failure(source.address, MoveSlots(range(200), target.id), atomic=atomic))
     assert ("OOM" in error, number(target, "evicted_keys")) == (True, 0)
     assert ("has a lower hash-max-listpack-entries" in error) == (cause == "encoding")
 
@@ -408,7 +409,7 @@ def test_the_growth_of_a_receivers_backlog_needs_room_too(group):
     run(source.address, AddNode(group.start_member().address, target.id))
     source.pipeline([("SET", key(0, index), os.urandom(10_000)) for index in range(800)])
     leave_free(target, "allkeys-lru", 14_000_000)
-    assert "OOM" in str(refusal(group, MoveSlots([0], target.id), allow_eviction=False))
+    assert "OOM" in str(refusal(group, MoveSlots([0], target.id)))
 
 
 @pytest.mark.parametrize("server", ATOMIC)

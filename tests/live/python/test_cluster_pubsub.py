@@ -90,7 +90,7 @@ def test_shard_subscriptions_follow_a_migrated_slot(tmp_path: Path) -> None:
 
             subscriber.events.clear()
             new = next(member for member in (group.owner(one) for one in (0, 8_000, 16_000)) if member is not old)
-            group.run(group.steps_of(slot, new))
+            group.move_slot(slot, old, new)
             # The old owner says so unasked, and both channels go along; the other stays where it is.
             subscriber.until(lambda: {Resubscribed(channels[0]), Resubscribed(channels[1])} <= set(subscriber.events))
             assert [type(event) for event in subscriber.events] == [Interrupted, Interrupted, Resubscribed, Resubscribed]

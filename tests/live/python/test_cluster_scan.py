@@ -21,11 +21,10 @@ def test_keys_that_move_to_a_scanned_node_are_returned(tmp_path, stays_open):
             assert len(found) == 20
 
             if stays_open:
-                target.tell("CLUSTER", "SETSLOT", LAST, "IMPORTING", source.id)
-                source.tell("CLUSTER", "SETSLOT", LAST, "MIGRATING", target.id)
+                group.open_slot(LAST, source, target)
                 assert group.migrate_some(LAST, source.address, target.address, 10) == 10
             else:
-                group.run(group.steps_of(LAST, target, 1))
+                group.move_slot(LAST, source, target)
 
             while cursor != "0":
                 cursor, page = redis.call("SCAN", cursor, "COUNT", 1_000)

@@ -5,12 +5,12 @@ from __future__ import annotations
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Literal
 
 import pytest
 from clusters import cluster
 from quorate import blocking
-from quorate.cluster import key_slot, planning
+from quorate.cluster import key_slot
+from quorate.cluster.operation import MoveSlots, run
 
 
 def test_module_command_is_routed_by_its_key_without_a_redirect(tmp_path: Path) -> None:
@@ -33,17 +33,18 @@ def test_module_command_is_routed_by_its_key_without_a_redirect(tmp_path: Path) 
         pytest.param("valkey", marks=pytest.mark.server("Valkey")),
     ],
 )
-def test_no_increment_is_lost_during_an_atomic_migration(tmp_path: Path, dialect: Literal["redis", "valkey"]) -> None:
+def test_no_increment_is_lost_during_an_atomic_migration(tmp_path: Path, dialect: str) -> None:
     slot = key_slot("count")
     with cluster(tmp_path, 15_000, replicas=0) as group, ThreadPoolExecutor() as pool:
         from_ = group.owner(slot)
         to = next(member for member in group.members if member is not from_)
         with blocking.connect(f"redis-cluster://127.0.0.1:{from_.port}") as redis:
             count = redis.call("INCR", "count")
-            moving = pool.submit(group.run, planning.migrate(from_.view(), [planning.SlotMove(slot, from_.id, to.id)], dialect))
+            moving = pool.submit(run, from_.address, MoveSlots([slot], to.id))
             while not moving.done():
                 count += 1
                 assert redis.call("INCR", "count") == count
             moving.result()
             assert redis.call("INCR", "count") == count + 1
         assert int(to.call("GET", "count")) == count + 1
+        assert "cmdstat_migrate:" not in str(from_.call("INFO", "commandstats"))

@@ -48,8 +48,14 @@ def damage(group, seed):
     for slot in opened:
         source = owners[slot]
         target = dice.choice([member for member in group.members if member is not source])
-        steps, done = group.steps_of(slot, target, databases=1), dice.choice([1, 2, 2, 2, 4])
-        group.run(steps[:done])
+        # The number of the move's steps that were done: import, migrate, move the keys, claim.
+        done = dice.choice([1, 2, 2, 2, 4])
+        target.tell("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id)
+        if done >= 2:
+            source.tell("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id)
+        if done == 4:
+            group.migrate_some(slot, source.address, target.address, KEYS_PER_SLOT)
+            target.tell("CLUSTER", "SETSLOT", slot, "NODE", target.id)
         if done == 2:
             # By name, because the twins list a slot's keys in different orders.
             keys = [key for key in KEYS if key_slot(key) == slot][: dice.randint(1, KEYS_PER_SLOT)]

@@ -37,7 +37,7 @@ def run(
     timeout_ms: int | None = None,
     keys_per_migrate: int | None = None,
     allow_large_keys: bool = False,
-    allow_eviction: bool = True,
+    allow_eviction: bool = False,
     progress: Callable[[Progress], object] | bool | None = None,
     stop: threading.Event | None = None,
 ) -> Report:

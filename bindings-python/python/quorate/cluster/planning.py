@@ -1,4 +1,4 @@
-"""The arithmetic of cluster administration, which `quorate.cluster.operation` carries out. The lists of steps are deprecated.
+"""The arithmetic of cluster administration, which `quorate.cluster.operation` carries out.
 
 >>> from quorate.cluster import SlotMap, planning
 >>> creation = planning.create([(f"10.0.0.{host}", 6379) for host in range(1, 7)], replicas=1)
@@ -9,38 +9,8 @@
 """
 
 from .._errors import PlanningError
-from .._quorate import create, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard  # type: ignore[deprecated]
-from .._records.cluster_planning import (
-    AwaitAgreement,
-    AwaitEpochs,
-    AwaitMigration,
-    Command,
-    Creation,
-    MigrateKeys,
-    MigrateKeysInDatabases,
-    NodeSlots,
-    SlotMove,
-    Step,
-)
+from .._quorate import create, rebalance, reshard
+from .._records.cluster_planning import Creation, SlotMove
+from .._records.cluster_steps import *  # noqa: F403  # Stored pickles look for these classes here.
 
-__all__ = [
-    "AwaitAgreement",
-    "AwaitEpochs",
-    "AwaitMigration",
-    "Command",
-    "Creation",
-    "MigrateKeys",
-    "MigrateKeysInDatabases",
-    "NodeSlots",
-    "PlanningError",
-    "SlotMove",
-    "Step",
-    "create",
-    "fix",
-    "migrate",
-    "migration_over",
-    "move_slot",
-    "move_slots",
-    "rebalance",
-    "reshard",
-]
+__all__ = ["Creation", "PlanningError", "SlotMove", "create", "rebalance", "reshard"]

@@ -28,13 +28,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::connections::{Peer, Pipeline};
+use super::dialect::Servers;
 use super::obstacle::{Obstacle, Wait, require_success, text};
 use super::planner::Planner;
 use super::status::{Migration, Status};
 use super::survey::Survey;
 use super::task::{Kind, Task};
 use crate::cluster::Health;
-use crate::cluster::planning::{PlanningError, Servers};
+use crate::cluster::planning::PlanningError;
 use crate::resp::Value;
 
 /// The limit of a batch. Each costs the source a fork, and progress shows only between them.

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::config::BrokenRule;
 use super::connections::{Peer, Pipeline};
+use super::dialect::{Servers, field};
 use super::obstacle::{Obstacle, require_success, text};
 use super::planner::Planner;
 use super::status::Status;
@@ -14,7 +15,6 @@ use super::survey::Survey;
 use super::task::{Kind, Task};
 use super::{Goal, Remedy};
 use crate::cluster::bus::SlotSet;
-use crate::cluster::planning::{Servers, field};
 use crate::cluster::{OpenWay, SLOTS, key_slot};
 use crate::collections::SortedMap;
 use crate::resp::Value;

@@ -102,7 +102,7 @@ pub struct Config {
     /// Whether to move a key that may block its nodes for longer than the node timeout, which can cause a failover.
     /// Default false.
     pub allow_large_keys: bool,
-    /// Whether a receiver may evict keys to make room for its new slots, after a warning. Default true.
+    /// Whether a receiver may evict keys to make room for its new slots, after a warning. Default false.
     pub allow_eviction: bool,
     /// A safety rule to violate. For tests.
     #[cfg(feature = "broken-rules")]
@@ -123,7 +123,7 @@ impl Config {
             timeout_ms: 120_000,
             keys_per_migrate: 250,
             allow_large_keys: false,
-            allow_eviction: true,
+            allow_eviction: false,
             #[cfg(feature = "broken-rules")]
             broken: None,
         }

@@ -4,11 +4,11 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::connections::{Peer, Pipeline};
+use super::dialect::{Servers, field};
 use super::obstacle::{Obstacle, is_error_with, require_success, text};
 use super::planner::Planner;
 use super::status::Status;
 use super::task::{Kind, Task};
-use crate::cluster::planning::{Servers, field};
 use crate::resp::Value;
 
 #[derive(Clone)]

@@ -34,6 +34,7 @@ mod atomic;
 mod census;
 mod config;
 mod connections;
+mod dialect;
 mod drain;
 mod duplicates;
 mod findings;

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::Cause;
 use super::connections::Pipeline;
+use super::dialect::Servers;
 use super::memory::Room;
 use super::migrate::BYTES_PER_MIGRATE;
 use super::obstacle::{Obstacle, text};
@@ -13,7 +14,6 @@ use super::planner::Planner;
 use super::status::Status;
 use super::survey::Survey;
 use super::task::{Kind, Task};
-use crate::cluster::planning::Servers;
 use crate::cluster::{Address, OpenWay};
 use crate::collections::SharedSort;
 use crate::resp::Value;

@@ -7,8 +7,8 @@ use core::fmt;
 
 use super::Cause;
 use super::connections::{Peer, Pipeline};
+use super::dialect::{FINAL_STATES, Servers, field};
 use super::obstacle::{Obstacle, require_success, text};
-use crate::cluster::planning::{FINAL_STATES, Servers, field};
 use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SlotMap, SlotRange};
 use crate::collections::SharedSort;
 use crate::resp::Value;

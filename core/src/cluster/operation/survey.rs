@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use super::Cause;
 use super::connections::{Connections, Peer, Replies};
+use super::dialect::Servers;
 use super::obstacle::{Obstacle, Wait};
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
-use crate::cluster::planning::Servers;
 use crate::cluster::{Address, ClusterNode, SLOTS};
 use crate::collections::{SharedSort, SortedMap};
 use crate::hash::StateHasher;

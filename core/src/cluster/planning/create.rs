@@ -3,9 +3,10 @@
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::{PlanningError, placement, refuse_duplicates};
+use super::{PlanningError, placement};
 use crate::cluster::SLOTS;
 use crate::cluster::address::Address;
+use crate::collections::SortedSet;
 
 /// The assignment of roles and slots in a new cluster. Nodes are indices into the list that was planned for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +49,13 @@ pub(crate) fn create_at_least(
     replicas: usize,
     seed: u64,
 ) -> Result<Creation, PlanningError> {
-    refuse_duplicates(nodes.iter().map(|node| (node, "")))?;
+    let mut seen = SortedSet::new();
+    if let Some(twice) = nodes
+        .iter()
+        .find(|node| !seen.insert((crate::host::normalized(&node.host), node.port)))
+    {
+        return Err(PlanningError::Twice(twice.clone()));
+    }
     let count = nodes.len() / replicas.saturating_add(1);
     if count < primaries {
         return Err(PlanningError::TooFewPrimaries {

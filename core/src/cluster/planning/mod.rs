@@ -1,9 +1,6 @@
-//! The arithmetic of cluster administration, which [`operation`](super::operation) carries out. The lists of steps are
-//! deprecated.
+//! The arithmetic of cluster administration, which [`operation`](super::operation) carries out.
 
-mod atomic;
 mod create;
-mod legacy;
 mod placement;
 mod primaries;
 mod rebalance;
@@ -12,28 +9,13 @@ mod reshard;
 use alloc::string::String;
 
 use super::address::Address;
-use crate::collections::SortedSet;
 
-pub use atomic::Servers;
-pub(super) use atomic::{FINAL_STATES, field};
 pub(crate) use create::create_at_least;
 pub use create::{Creation, create};
 pub use rebalance::{Balance, rebalance};
 pub use reshard::reshard;
 
-pub use legacy::create::Meeting;
-pub use legacy::databases::with_databases;
-#[expect(deprecated, reason = "released names stay")]
-pub use legacy::fix::{FixOptions, fix, fix_with_databases, legacy_fix, try_fix};
-#[expect(deprecated, reason = "released names stay")]
-pub use legacy::migrate::{migrate, migration_over};
-#[expect(deprecated, reason = "released names stay")]
-pub use legacy::moves::{legacy_move_slots, move_slot, move_slots, with_owner_checks};
-pub use legacy::reshard::legacy_reshard;
-pub use legacy::step::Step;
-pub use legacy::survey::NodeSlots;
-
-/// An error from planning a cluster operation, or from a migration that a plan started.
+/// An error from planning a cluster operation, or from a migration that it started.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum PlanningError {
@@ -60,7 +42,7 @@ pub enum PlanningError {
     /// The node with this ID is both the source and the target of a move.
     #[error("{0} cannot move slots to itself")]
     ToItself(String),
-    /// A slot has no owner. Run [`fix`] first.
+    /// A slot has no owner. Fix the cluster first.
     #[error("slot {0} has no owner; fix the cluster first")]
     SlotUnassigned(u16),
     /// There are no slots to move.
@@ -72,31 +54,12 @@ pub enum PlanningError {
     /// An atomic slot migration failed, for the given reason.
     #[error("slot migration did not complete: {0}")]
     MigrationFailed(String),
-    /// A primary that the plan depends on is down, or is missing from the input of [`try_fix`].
+    /// A primary that the plan depends on is down.
     #[error("primary {0} is unreachable, and the plan could lose its keys; wait for its return or its failover")]
     PrimaryUnreachable(String),
-    /// A slot was migrating to a primary that is missing from the input of [`try_fix`], and no other node shows the
-    /// moved keys.
-    #[error(
-        "slot {slot} was migrating to the unreachable primary {node}; wait for its return, or force the plan if a replica has replaced it"
-    )]
-    TargetUnreachable {
-        /// The hash slot, from 0 to 16383.
-        slot: u16,
-        /// The node ID of the migration's target.
-        node: String,
-    },
-    /// A slot is being migrated. Run [`fix`] first.
+    /// A slot is being migrated. Fix the cluster first.
     #[error("slot {0} is open (migrating or importing); fix the cluster first")]
     SlotOpen(u16),
-    /// A move names a source that does not own the slot.
-    #[error("{node} does not own slot {slot}")]
-    NotOwner {
-        /// The hash slot, from 0 to 16383.
-        slot: u16,
-        /// The node ID of the source.
-        node: String,
-    },
     /// The plan is impossible with these nodes, for example because `CLUSTER MEET` would need a host name. The text
     /// gives the reason.
     #[error("{0}")]
@@ -115,25 +78,11 @@ impl PlanningError {
             Self::NoSlots => "no_slots",
             Self::InvalidWeight => "invalid_weight",
             Self::MigrationFailed(_) => "migration_failed",
-            Self::PrimaryUnreachable(_) | Self::TargetUnreachable { .. } => "primary_unreachable",
+            Self::PrimaryUnreachable(_) => "primary_unreachable",
             Self::SlotOpen(_) => "slot_open",
-            Self::NotOwner { .. } => "not_owner",
             Self::InvalidNodes(_) => "invalid_nodes",
         }
     }
-}
-
-/// Fails if two nodes have the same address after normalization, or the same non-empty ID.
-fn refuse_duplicates<'a>(nodes: impl Iterator<Item = (&'a Address, &'a str)>) -> Result<(), PlanningError> {
-    let mut seen = SortedSet::new();
-    for (address, name) in nodes {
-        let is_new = seen.insert((crate::host::normalized(&address.host), Some(address.port)))
-            && (name.is_empty() || seen.insert((name.into(), None)));
-        if !is_new {
-            return Err(PlanningError::Twice(address.clone()));
-        }
-    }
-    Ok(())
 }
 
 /// The move of one slot from one primary to another.

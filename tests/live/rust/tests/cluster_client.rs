@@ -238,12 +238,12 @@ fn requests_succeed_during_slot_migration_and_manual_failover() {
 
     // ---- a slot stays open, with some of its keys on either side
     let slot = moving[0];
-    let steps = cluster.steps_of(&slot_move(&cluster, slot, from, to));
-    cluster.run(&steps[..2]);
+    let open = slot_move(&cluster, slot, from, to);
+    cluster.open_slot(&open);
     traffic.go_on(50);
     migrate_some(slot, &cluster.addresses[from], &cluster.addresses[to], 100);
     traffic.go_on(100);
-    cluster.run(&steps[2..]);
+    cluster.finish_move(&open);
     traffic.go_on(50);
 
     // ---- a replica takes over by agreement
@@ -286,8 +286,8 @@ fn a_request_that_must_wait_for_a_slot_ends_when_the_slot_has_arrived() {
     for key in &keys {
         client.call(&["SET", key, "0"]).expect("it is written");
     }
-    let steps = cluster.steps_of(&slot_move(&cluster, slot, from, to));
-    cluster.run(&steps[..2]);
+    let open = slot_move(&cluster, slot, from, to);
+    cluster.open_slot(&open);
     assert_eq!(
         migrate_some(slot, &cluster.addresses[from], &cluster.addresses[to], 2),
         2
@@ -328,7 +328,7 @@ fn a_request_that_must_wait_for_a_slot_ends_when_the_slot_has_arrived() {
         assert!(!waiting.iter().any(JoinHandle::is_finished), "keys are on both sides");
         thread::sleep(Duration::from_millis(50));
     }
-    cluster.run(&steps[2..]);
+    cluster.finish_move(&open);
     let values: Vec<Value> = waiting
         .into_iter()
         .map(|thread| thread.join().expect("it ended"))

@@ -1,15 +1,12 @@
-//! Plans beside those of `redis-cli --cluster`, and carried out on real nodes.
+//! The slot arithmetic beside that of `redis-cli --cluster`.
 
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use crate::cluster_net::{Cluster, epoch_of, key_of, migrate_some, until, view};
-use quorate::cluster::planning::{
-    Balance, FixOptions, NodeSlots, SlotMove, Step, create, fix, fix_with_databases, rebalance, reshard, try_fix,
-};
-use quorate::cluster::{Address, OpenWay, SlotMap};
-use quorate::resp::Value;
+use crate::cluster_net::{Cluster, until, view};
+use quorate::cluster::planning::{Balance, create, rebalance, reshard};
+use quorate::cluster::{Address, SlotMap};
 use quorate_live::{Server, port};
 
 /// What `redis-cli --cluster` prints, and whether it is content. Its question is answered with no.
@@ -142,278 +139,6 @@ fn read_creation(printed: &str) -> (BTreeMap<String, (u16, u16)>, BTreeMap<Strin
     (slots, follows.collect())
 }
 
-#[test]
-fn a_created_cluster_passes_the_check_and_fix_repairs_its_slots() {
-    if port("a_created_cluster_passes_the_check_and_fix_repairs_its_slots").is_none() {
-        return;
-    }
-    let cluster = Cluster::of_six(5_000);
-    check(&cluster);
-    let primaries = cluster.primaries();
-    let (a, b) = (primaries[0], primaries[1]);
-    let map = view(&cluster.addresses[a]);
-    let owns = |slot: &u16| map.node_for_slot(*slot).is_some_and(|node| node.id == cluster.ids[a]);
-    let slots: Vec<u16> = (0..16_384).filter(owns).take(10).collect();
-    let fill = |place: usize, slot: u16, from: usize, to: usize| {
-        for nth in from..to {
-            cluster.tell(place, &["SET", &key_of(slot, &nth.to_string()), &nth.to_string()]);
-        }
-    };
-    let steps = |slot: u16, from: usize, to: usize| {
-        cluster.steps_of(&SlotMove {
-            slot,
-            from: cluster.ids[from].clone(),
-            to: cluster.ids[to].clone(),
-        })
-    };
-
-    // ---- a migration that was interrupted: our plan completes it; the tool reverses it if the source holds most keys
-    for (slot, moved, by_tool) in [
-        (slots[0], 12, false),
-        (slots[1], 12, true),
-        (slots[2], 18, false),
-        (slots[3], 18, true),
-        (slots[4], 0, false),
-        (slots[5], 0, true),
-    ] {
-        fill(a, slot, 0, 30);
-        cluster.run(&steps(slot, a, b)[..2]);
-        migrate_some(slot, &cluster.addresses[a], &cluster.addresses[b], moved);
-        mend(&cluster, by_tool);
-        holds(&cluster, slot, if moved == 12 && by_tool { a } else { b }, 30);
-    }
-
-    // ---- the new owner knows, and nobody else does
-    fill(a, slots[6], 0, 30);
-    cluster.run(&steps(slots[6], a, b)[..4]);
-    // The others may have heard of it by themselves.
-    try_to_mend(&cluster, false);
-    holds(&cluster, slots[6], b, 30);
-
-    // ---- one side alone took its part
-    fill(a, slots[7], 0, 5);
-    cluster.run(&steps(slots[7], a, b)[..1]);
-    mend(&cluster, false);
-    holds(&cluster, slots[7], a, 5);
-    fill(a, slots[8], 0, 5);
-    cluster.run(&steps(slots[8], a, b)[1..2]);
-    mend(&cluster, false);
-    holds(&cluster, slots[8], a, 5);
-
-    // ---- a slot that is nobody's, without keys, and with keys of two nodes that held it once
-    let drop_slot = |place: usize, slot: u16| {
-        cluster.tell(place, &["CLUSTER", "DELSLOTS", &slot.to_string()]);
-    };
-    // Only the maps show that this slot is not a missing primary's. They also name its last owner.
-    let last = (0..16_384)
-        .rev()
-        .find(|slot| map.node_for_slot(*slot).is_some_and(|node| node.id == cluster.ids[b]));
-    let last = last.expect("a slot");
-    drop_slot(b, last);
-    let nodes: Vec<NodeSlots> = primaries.iter().map(|index| says(&cluster, *index)).collect();
-    let maps: Vec<SlotMap> = primaries.iter().map(|index| view(&cluster.addresses[*index])).collect();
-    let options = FixOptions {
-        maps: &maps,
-        ..FixOptions::default()
-    };
-    cluster.run(&try_fix(&nodes, &options).expect("a plan"));
-    check(&cluster);
-    holds(&cluster, last, b, 0);
-    let slot = slots[9];
-    fill(a, slot, 0, 4);
-    drop_slot(a, slot);
-    drop_slot(b, slot);
-    // What `a` told of the slot before may come late: it must not be believed.
-    cluster.tell(b, &["CLUSTER", "BUMPEPOCH"]);
-    cluster.tell(b, &["CLUSTER", "ADDSLOTS", &slot.to_string()]);
-    until("a cluster that is well", || {
-        let key = key_of(slot, "4");
-        let set = cluster.client(b, 2).call(&[b"SET", key.as_bytes(), b"4"]);
-        (!set.is_error()).then_some(())
-    });
-    fill(b, slot, 5, 10);
-    drop_slot(b, slot);
-    let mut nodes: Vec<NodeSlots> = primaries.iter().map(|index| says(&cluster, *index)).collect();
-    expect_unowned_keys(&mut nodes[0], slot, 4);
-    expect_unowned_keys(&mut nodes[1], slot, 6);
-    cluster.run(&fix(&nodes));
-    check(&cluster);
-    holds(&cluster, slot, b, 10);
-}
-
-/// Asserts the number of keys that a node reported for a slot that it does not own. Redis 8.8 reports none, so there the true count
-/// is added for the plan.
-fn expect_unowned_keys(node: &mut NodeSlots, slot: u16, count: u64) {
-    let reported = node.keys.iter().find(|(reported, _)| *reported == slot).copied();
-    if quorate_live::version().starts_with("Redis server v=8.8.") {
-        assert_eq!(reported, None);
-        node.keys.push((slot, count));
-    } else {
-        assert_eq!(reported, Some((slot, count)));
-    }
-}
-
-/// A node that claims a slot before it has heard of its last owner's new epoch is told of that owner by others, who have not heard that the
-/// slot was given up, believes them, and deletes its keys. The tool lets that happen.
-#[test]
-fn a_fixed_slot_keeps_its_keys_while_epochs_propagate() {
-    if port("a_fixed_slot_keeps_its_keys_while_epochs_propagate").is_none() {
-        return;
-    }
-    let cluster = Cluster::of_six(5_000);
-    let primaries = cluster.primaries();
-    let (a, b) = (primaries[0], primaries[1]);
-    let slot = (0..16_384).find(|slot| cluster.owner(*slot) == a).expect("a slot");
-    let text = slot.to_string();
-    let epoch_of = |node: usize, by: usize| epoch_of(&cluster.addresses[node], &view(&cluster.addresses[by]));
-    let others = |node: usize| (0..6).filter(move |other| *other != node);
-    let mut unheard = 0;
-    // Later servers may tell everyone of a new epoch at once. The keys must stay there too.
-    let is_7_0 = quorate_live::version().contains("v=7.0.");
-    for round in 1..=20 {
-        // Keys at `b`, of a slot of `a`.
-        cluster.tell(b, &["CLUSTER", "SETSLOT", &text, "IMPORTING", &cluster.ids[a]]);
-        let mut client = cluster.client(b, 2);
-        for nth in 0..10 {
-            let value = nth.to_string();
-            client.call(&[b"ASKING"]);
-            let set = client.call(&[b"SET", key_of(slot, &value).as_bytes(), value.as_bytes()]);
-            assert!(!set.is_error(), "{set}");
-        }
-        cluster.tell(b, &["CLUSTER", "SETSLOT", &text, "STABLE"]);
-        // What the nodes are going to say; there would be no time to ask them.
-        let mut nodes: Vec<NodeSlots> = primaries.iter().map(|place| says(&cluster, *place)).collect();
-        nodes[0].owned.retain(|owned| *owned != slot);
-        expect_unowned_keys(&mut nodes[1], slot, 10);
-        let steps = fix(&nodes);
-
-        // `b` has the highest epoch, and all know. Then `a` takes a new one, and gives the slot up: others know of the first, and not of
-        // the second, and `b` of neither.
-        cluster.tell(b, &["CLUSTER", "BUMPEPOCH"]);
-        until("an epoch that all know", || {
-            others(b).all(|by| epoch_of(b, by) == epoch_of(b, b)).then_some(())
-        });
-        cluster.tell(a, &["CLUSTER", "BUMPEPOCH"]);
-        let new = epoch_of(a, a);
-        until("somebody who knows the epoch", || {
-            others(a).any(|by| epoch_of(a, by) == new).then_some(())
-        });
-        cluster.tell(a, &["CLUSTER", "DELSLOTS", &text]);
-        unheard += usize::from(epoch_of(a, b) != new);
-        cluster.run(&steps);
-        check(&cluster);
-        holds(&cluster, slot, b, 10);
-        if unheard == 3 || (!is_7_0 && round == 3) {
-            return;
-        }
-
-        // Back to `a`, for the next time.
-        for nth in 0..10 {
-            cluster.tell(b, &["DEL", &key_of(slot, &nth.to_string())]);
-        }
-        cluster.run(&cluster.steps_of(&SlotMove {
-            slot,
-            from: cluster.ids[b].clone(),
-            to: cluster.ids[a].clone(),
-        }));
-        cluster.settled();
-    }
-    panic!("the epoch was known at once too often");
-}
-
-/// Mends what is broken by our plan, or by the tool, until the tool is content.
-fn mend(cluster: &Cluster, by_tool: bool) {
-    assert!(try_to_mend(cluster, by_tool), "something is broken");
-}
-
-/// As [`mend`]; says whether there was something to do.
-fn try_to_mend(cluster: &Cluster, by_tool: bool) -> bool {
-    let at = format!("127.0.0.1:{}", cluster.addresses[0].port);
-    if by_tool {
-        let (_, printed) = tool(&words(&["fix", &at, "--cluster-yes"]));
-        check(cluster);
-        printed.contains("Fixing open slot")
-    } else {
-        let nodes: Vec<NodeSlots> = cluster
-            .primaries()
-            .into_iter()
-            .map(|place| says(cluster, place))
-            .collect();
-        // Owners are compared with those of the tool, which knows one database.
-        let steps: Vec<Step> = fix_with_databases(&nodes, 1);
-        cluster.run(&steps);
-        check(cluster);
-        !steps.is_empty()
-    }
-}
-
-/// The tool finds nothing to complain of.
-fn check(cluster: &Cluster) {
-    let at = format!("127.0.0.1:{}", cluster.addresses[0].port);
-    let mut last = String::new();
-    until("a cluster that the tool is content with", || {
-        let (content, printed) = tool(&words(&["check", &at]));
-        let well = content
-            && printed.contains("[OK] All nodes agree about slots configuration.")
-            && printed.contains("[OK] All 16384 slots covered.")
-            && !printed.contains("[WARNING]")
-            && !printed.contains("[ERR]");
-        if !well && printed != last {
-            eprintln!("{printed}");
-            last = printed;
-        }
-        well.then_some(())
-    });
-    cluster.settled();
-}
-
-/// What a primary says of itself.
-fn says(cluster: &Cluster, place: usize) -> NodeSlots {
-    let map = view(&cluster.addresses[place]);
-    let id = &cluster.ids[place];
-    let owned: Vec<u16> = (0..16_384)
-        .filter(|slot| map.node_for_slot(*slot).is_some_and(|node| node.id == *id))
-        .collect();
-    let open = |way: OpenWay| {
-        let slots = map.open_slots().iter().filter(|open| open.way == way);
-        slots.map(|open| (open.slot, open.peer.clone())).collect()
-    };
-    // All slots in one go: which of them are broken, one node alone does not know.
-    let commands: Vec<Vec<Vec<u8>>> = (0..16_384)
-        .map(|slot: u16| {
-            let words = ["CLUSTER", "COUNTKEYSINSLOT", &slot.to_string()];
-            words.map(|word| word.as_bytes().to_vec()).to_vec()
-        })
-        .collect();
-    let counts = cluster.client(place, 2).pipeline(&commands);
-    let keys = counts.into_iter().enumerate().filter_map(|(slot, count)| match count {
-        Value::Integer(count) if count > 0 => Some((slot as u16, count as u64)),
-        _ => None,
-    });
-    NodeSlots {
-        address: cluster.addresses[place].clone(),
-        name: id.clone(),
-        owned,
-        migrating: open(OpenWay::Migrating),
-        importing: open(OpenWay::Importing),
-        keys: keys.collect(),
-    }
-}
-
-/// A slot is that node's, and all of its keys are there.
-fn holds(cluster: &Cluster, slot: u16, place: usize, keys: usize) {
-    assert_eq!(cluster.owner(slot), place, "slot {slot}");
-    for nth in 0..keys {
-        let key = key_of(slot, &nth.to_string());
-        let value = cluster.client(place, 2).call(&[b"GET", key.as_bytes()]);
-        assert_eq!(value.as_bytes(), Some(nth.to_string().as_bytes()), "{key}");
-    }
-    for other in cluster.primaries().into_iter().filter(|other| *other != place) {
-        let left = cluster.tell(other, &["CLUSTER", "COUNTKEYSINSLOT", &slot.to_string()]);
-        assert_eq!(left, Value::Integer(0), "keys of {slot} that nobody finds");
-    }
-}
-
 // ---- moving slots
 
 /// Six primaries of which the last has no slots; of the others some have equally many.
@@ -426,29 +151,25 @@ fn uneven() -> Cluster {
         (11_000, 15_999),
         (16_000, 16_383),
     ];
-    let mut steps = Vec::new();
-    let command = |place: usize, words: &[&str]| Step::Command {
-        node: cluster.addresses[place].clone(),
-        argv: words.iter().map(|word| word.as_bytes().to_vec()).collect(),
-    };
     for (place, (first, last)) in ranges.into_iter().enumerate() {
-        let (first, last) = (first.to_string(), last.to_string());
-        steps.push(command(place, &["CLUSTER", "ADDSLOTSRANGE", &first, &last]));
-    }
-    let first = cluster.addresses[0].port.to_string();
-    for place in 0..6 {
-        steps.push(command(
+        cluster.tell(
             place,
-            &["CLUSTER", "SET-CONFIG-EPOCH", &(place + 1).to_string()],
-        ));
+            &["CLUSTER", "ADDSLOTSRANGE", &first.to_string(), &last.to_string()],
+        );
+    }
+    for place in 0..6 {
+        cluster.tell(place, &["CLUSTER", "SET-CONFIG-EPOCH", &(place + 1).to_string()]);
     }
     for place in 1..6 {
-        steps.push(command(place, &["CLUSTER", "MEET", "127.0.0.1", &first]));
+        cluster.tell(
+            place,
+            &["CLUSTER", "MEET", "127.0.0.1", &cluster.addresses[0].port.to_string()],
+        );
     }
-    steps.push(Step::AwaitAgreement {
-        nodes: cluster.addresses.clone(),
+    let knows_all = |node: &Address| cluster.ids.iter().all(|id| view(node).find_id(id).is_some());
+    until("nodes that know each other", || {
+        cluster.addresses.iter().all(knows_all).then_some(())
     });
-    cluster.run(&steps);
     cluster.settled();
     cluster
 }

@@ -9,7 +9,6 @@ use std::net::TcpStream;
 use std::process::Command;
 
 use quorate::cluster::bus::{Body, BusDecoder, Header, Message, MessageFlags, NodeFlags, NodeId, Ping, SlotSet};
-use quorate::cluster::planning::{Step, move_slot};
 use quorate::cluster::{Address, key_slot, tag_for_slot};
 use quorate_live::port;
 use quorate_live::sentinels::{Process, until};
@@ -232,15 +231,13 @@ fn a_plan_moves_slots_to_and_from_our_node() {
         return;
     }
     let group = Group::start(10_000, FIRST);
-    let address = |index: usize| Address::new("127.0.0.1", group.nodes[index].port);
     for (slot, from, to) in [(16_383, OURS, FIRST), (0, FIRST, OURS)] {
-        let (source, target) = ((&address(from), &*group.ids[from]), (&address(to), &*group.ids[to]));
-        for step in move_slot(slot, source, target, &[address(SECOND)]) {
-            // The slots are empty, so only commands have anything to do.
-            if let Step::Command { node, argv } = step {
-                let index = group.nodes.iter().position(|one| one.port == node.port);
-                group.tell(index.expect("a member"), &String::from_utf8_lossy(&argv.join(&b' ')));
-            }
+        // The slots are empty, so no key has to move.
+        let (source, target) = (&group.ids[from], &group.ids[to]);
+        group.tell(to, &format!("CLUSTER SETSLOT {slot} IMPORTING {source}"));
+        group.tell(from, &format!("CLUSTER SETSLOT {slot} MIGRATING {target}"));
+        for index in [from, to, SECOND] {
+            group.tell(index, &format!("CLUSTER SETSLOT {slot} NODE {target}"));
         }
         group.settled();
     }

@@ -2,13 +2,12 @@
 
 #![allow(dead_code, unreachable_pub)]
 
-use std::collections::BTreeSet;
 use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use quorate::cluster::planning::{SlotMove, Step, create, move_slot, with_databases};
+use quorate::cluster::planning::SlotMove;
 use quorate::cluster::{Address, Health, NodeRole, SlotMap, tag_for_slot};
 use quorate::resp::Value;
 use quorate_live::{Client, Server};
@@ -69,74 +68,45 @@ impl Cluster {
         }
     }
 
-    /// Six nodes, three of them replicas, made a cluster by our own plan.
+    /// Six nodes, three of them replicas, made a cluster by redis-cli.
     pub fn of_six(node_timeout: u32) -> Self {
         let cluster = Self::start(6, node_timeout);
-        cluster.create(1);
+        let mut create = Command::new("redis-cli");
+        create
+            .args(["--cluster", "create"])
+            .args(cluster.addresses.iter().map(Address::to_string));
+        let output = create
+            .args(["--cluster-replicas", "1", "--cluster-yes"])
+            .output()
+            .expect("redis-cli runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+        cluster.settled();
         cluster
     }
 
-    /// Carries out our plan for a cluster of these nodes.
-    pub fn create(&self, replicas: usize) {
-        let creation = create(&self.addresses, replicas, 1).expect("a plan");
-        self.run(&creation.steps(&self.addresses, &self.ids));
-        self.settled();
-    }
-
-    /// Carries out steps of a plan, in order.
-    pub fn run(&self, steps: &[Step]) {
-        for step in steps {
-            match step {
-                Step::Command { node, argv } => {
-                    let argv: Vec<&[u8]> = argv.iter().map(Vec::as_slice).collect();
-                    let reply = Client::connect(node.port, 2).call(&argv);
-                    assert!(!reply.is_error(), "{node}: {reply}");
-                }
-                Step::MigrateKeys { slot, from, to } => while migrate_some(*slot, from, to, 10) > 0 {},
-                Step::AwaitAgreement { nodes } => {
-                    until("agreement", || {
-                        let views: Vec<SlotMap> = nodes.iter().map(view).collect();
-                        let known = views.iter().all(|view| view.nodes().len() == nodes.len());
-                        (known && views.iter().all(|view| owners(view) == owners(&views[0]))).then_some(())
-                    });
-                }
-                Step::AwaitEpochs { nodes } => until("epochs that all know", || {
-                    let views: Vec<SlotMap> = nodes.iter().map(view).collect();
-                    let epochs = |view| {
-                        nodes
-                            .iter()
-                            .map(|node| epoch_of(node, view))
-                            .collect::<Option<Vec<u64>>>()
-                    };
-                    let known = epochs(&views[0])?;
-                    let different: BTreeSet<&u64> = known.iter().collect();
-                    let well = different.len() == nodes.len()
-                        && views.iter().all(|view| epochs(view).as_ref() == Some(&known));
-                    well.then_some(())
-                }),
-                other => panic!("{other:?} is new"),
-            }
-        }
-    }
-
-    /// Moves slots by our plan for it, one after the other.
+    /// Moves slots key by key, one after the other.
     pub fn move_slots(&self, moves: &[SlotMove]) {
         for one in moves {
-            self.run(&self.steps_of(one));
+            self.open_slot(one);
+            self.finish_move(one);
         }
     }
 
-    pub fn steps_of(&self, one: &SlotMove) -> Vec<Step> {
-        let others: Vec<Address> = self
-            .primaries()
-            .into_iter()
-            .filter(|place| ![&one.from, &one.to].contains(&&self.ids[*place]))
-            .map(|place| self.addresses[place].clone())
-            .collect();
+    /// Begins a move, and leaves all keys at the source.
+    pub fn open_slot(&self, SlotMove { slot, from, to }: &SlotMove) {
+        let slot = slot.to_string();
+        self.tell(self.place(to), &["CLUSTER", "SETSLOT", &slot, "IMPORTING", from]);
+        self.tell(self.place(from), &["CLUSTER", "SETSLOT", &slot, "MIGRATING", to]);
+    }
+
+    /// Moves an open slot's remaining keys. The new owner is told first, so that clients are not sent in a circle.
+    pub fn finish_move(&self, one: &SlotMove) {
         let (from, to) = (self.place(&one.from), self.place(&one.to));
-        let (from, to) = ((&self.addresses[from], &*one.from), (&self.addresses[to], &*one.to));
-        // Clients are running, so the new owner must be told first: otherwise a slow step would use up their redirects.
-        with_databases(move_slot(one.slot, from, to, &others), 1)
+        while migrate_some(one.slot, &self.addresses[from], &self.addresses[to], 10) > 0 {}
+        let others = self.primaries().into_iter().filter(|place| ![from, to].contains(place));
+        for place in [to, from].into_iter().chain(others) {
+            self.tell(place, &["CLUSTER", "SETSLOT", &one.slot.to_string(), "NODE", &one.to]);
+        }
     }
 
     /// Waits until all nodes that live take the cluster to be well, agree, and say of each replica that it is there.
@@ -233,11 +203,6 @@ impl Cluster {
 pub fn view(node: &Address) -> SlotMap {
     let reply = Client::connect(node.port, 2).call(&[b"CLUSTER", b"NODES"]);
     SlotMap::from_nodes(reply.as_bytes().expect("a text"), node).expect("a map")
-}
-
-/// The config epoch of a node, as another sees it.
-pub fn epoch_of(node: &Address, view: &SlotMap) -> Option<u64> {
-    view.node(view.find_address(node)?)?.config_epoch
 }
 
 /// Ranges of slots, the name of their owner, and the names of those who copy it.

@@ -1,4 +1,4 @@
-//! Atomic slot migration, which the servers carry out themselves (Valkey 9, Redis 8.4).
+//! The commands and replies of atomic slot migration, which differ between Valkey 9 and Redis 8.4.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,9 +9,7 @@ use crate::resp::Value;
 
 /// The server family, which determines the commands for atomic slot migration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "serde", serde(rename_all = "lowercase"))]
-pub enum Servers {
+pub(super) enum Servers {
     /// Valkey 9 or later: `CLUSTER MIGRATESLOTS`, sent to the source.
     Valkey,
     /// Redis 8.4 or later: `CLUSTER MIGRATION`, sent to the target.
@@ -20,7 +18,7 @@ pub enum Servers {
 
 impl Servers {
     /// Returns the command that starts a migration to the node with the ID `target`.
-    pub(crate) fn migration_command(self, slots: &[u16], target: &str) -> Vec<String> {
+    pub(super) fn migration_command(self, slots: &[u16], target: &str) -> Vec<String> {
         let (before, after) = match self {
             Self::Redis => (["CLUSTER", "MIGRATION", "IMPORT"], None),
             Self::Valkey => (["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"], Some(["NODE", target])),
@@ -35,9 +33,9 @@ impl Servers {
 }
 
 /// The states of a finished migration.
-pub(crate) const FINAL_STATES: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
+pub(super) const FINAL_STATES: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
 
-pub(crate) fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {
+pub(super) fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {
     let mut fields = entry.fields()?;
     let found = fields.find(|(key, _)| key.as_bytes() == Some(name.as_bytes()));
     found.map(|(_, value)| value)
