@@ -1,28 +1,16 @@
-//! Wrappers for fields that were added after the first version of the saved state format.
+//! Fields that some versions of the saved state format lack, or no longer use.
 
 use core::fmt::{self, Debug};
 use core::ops::{Deref, DerefMut};
 
-use crate::hash::{Pinned, Text};
-
-/// A field that was added after states of its machine had been saved. While it has its default value, the state hash is
-/// unchanged, and older states without it still load. `SINCE` is the first format version that has the field.
+/// A field that was added after states of its machine had been saved. Older states without it load with its
+/// default value. `SINCE` is the first format version that has the field.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Added<T, const SINCE: usize = 2>(pub(crate) T);
 
 impl<T: Debug, const SINCE: usize> Debug for Added<T, SINCE> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
-    }
-}
-
-impl<T: Pinned + Default + PartialEq, const SINCE: usize> Pinned for Added<T, SINCE> {
-    fn write(&self, text: &mut Text) {
-        self.0.write(text);
-    }
-
-    fn is_omitted(&self) -> bool {
-        self.0.is_omitted() || self.0 == T::default()
     }
 }
 
@@ -58,34 +46,6 @@ impl From<bool> for Discarded {
 impl From<Discarded> for bool {
     fn from(_: Discarded) -> Self {
         false
-    }
-}
-
-/// A field that is saved, but left out of the state hash: ordinary runs change it, and recorded runs have hashes
-/// without it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(transparent))]
-pub(crate) struct Unhashed<T>(T);
-
-impl<T> Pinned for Unhashed<T> {
-    fn write(&self, _: &mut Text) {}
-
-    fn is_omitted(&self) -> bool {
-        true
-    }
-}
-
-impl<T> Deref for Unhashed<T> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        &self.0
-    }
-}
-
-impl<T> DerefMut for Unhashed<T> {
-    fn deref_mut(&mut self) -> &mut T {
-        &mut self.0
     }
 }
 

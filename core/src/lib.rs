@@ -36,7 +36,8 @@
 //! # Features
 //! - `resp`, `client`, `cluster`, `sentinel`, `replication`, `raft`, `revision`: the module of that name. All are
 //!   enabled by default. `resp` also enables the hash slot functions of [`cluster`].
-//! - `serde`: `Serialize` and `Deserialize` on values, limits, errors and machine states.
+//! - `serde`: `Serialize` and `Deserialize` on values, limits, errors and machine states. Most
+//!   machines need it for `state_hash` too.
 //! - `gateway`: etcd's requests, responses and watch events in the JSON format of its gRPC gateway.
 //! - `grpc`: etcd's gRPC messages, for its client and its server.
 //! - `codec`: tokio-util codecs for replies and commands. Requires the standard library.
@@ -76,7 +77,7 @@ mod command;
 mod de;
 #[cfg(feature = "revision")]
 mod etcd;
-mod hash;
+mod fnv;
 #[cfg(feature = "resp")]
 mod host;
 #[cfg(any(feature = "raft", feature = "grpc"))]

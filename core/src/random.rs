@@ -1,8 +1,5 @@
 //! Seeded randomness: SplitMix64 (Steele, Lea and Flood, 2014), the same on every platform.
 
-use crate::hash::pinned;
-
-#[pinned("Random")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(crate) struct Random(u64);

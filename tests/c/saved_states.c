@@ -19,10 +19,12 @@ static size_t read_sample(const char *name) {
     return len;
 }
 
+/* The hash in a first line depends on the release that wrote it. Raft's states have no such line. */
 static void check_equals_sample(const quorate_buffer *buffer, size_t len) {
     quorate_bytes saved;
     CHECK_STATUS(quorate_buffer_bytes(buffer, &saved), QUORATE_OK);
-    CHECK(saved.len == len && memcmp(saved.data, sample, len) == 0);
+    size_t start = memcmp(sample, "quorate", 7) == 0 ? strcspn((const char *)sample, "\n") : 0;
+    CHECK(saved.len == len && memcmp(saved.data + start, sample + start, len - start) == 0);
 }
 
 #define ROUND_TRIP(TYPE, KIND)                                                                                         \

@@ -1039,7 +1039,7 @@ fn an_empty_command_is_rejected() {
 #[cfg(feature = "serde")]
 #[test]
 fn a_restored_router_produces_the_same_outputs() {
-    use quorate::saved;
+    use quorate::saved::Saved;
 
     let mut router = ready(config());
     router.submit(&["MGET", "foo", "bar"], 2_000).expect("a command");
@@ -1051,8 +1051,8 @@ fn a_restored_router_produces_the_same_outputs() {
     let late = router.submit(&["BLPOP", "bar", "1"], 2_000).expect("a command");
     router.deadline(late, 4_000).expect("it is not over");
 
-    let bytes = saved::to_bytes("router", router.state_hash(), &router);
-    let mut again: Router = saved::from_bytes("router", &bytes, Router::state_hash).expect("a state");
+    let bytes = router.state();
+    let mut again: Router = Router::from_state(&bytes).expect("a state");
     assert_eq!(again.map(), router.map());
     for router in [&mut router, &mut again] {
         router.reply(5, Value::Integer(1), 2_001).expect("it is under way");
@@ -1073,9 +1073,9 @@ fn a_restored_router_produces_the_same_outputs() {
     assert_eq!(again.state_hash(), router.state_hash());
 
     let damaged = [&bytes[..bytes.len() - 1], b"x"].concat();
-    let refused = saved::from_bytes("router", &damaged, Router::state_hash);
+    let refused = Router::from_state(&damaged);
     assert_eq!(refused.expect_err("damage").code(), "invalid_state");
-    assert!(saved::from_bytes("discovery", &bytes, Router::state_hash).is_err());
+    assert!(quorate::cluster::SlotMap::from_state(&bytes).is_err());
 }
 
 /// What `COMMAND INFO` of Redis 8.2 answers in RESP2: name, arity, flags, first key, last key, step, and more that is not read.

@@ -538,11 +538,11 @@ fn settle_cache(follower: &mut Follower, etcd: &mut Etcd) {
 /// The cache from its bytes, as any client.
 #[cfg(feature = "serde")]
 fn saved(cache: WatchCache) -> WatchCache {
-    use quorate::saved;
+    use quorate::saved::Saved;
 
     let client = Client::from(cache);
-    let bytes = saved::to_bytes("client", client.state_hash(), &client);
-    match saved::from_bytes("client", &bytes, Client::state_hash) {
+    let bytes = client.state();
+    match Client::from_state(&bytes) {
         Ok(Client::WatchCache(cache)) => *cache,
         other => panic!("{other:?}"),
     }

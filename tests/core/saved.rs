@@ -8,11 +8,9 @@ use quorate::cluster::node::Node;
 use quorate::cluster::{Router, RouterOutput, ShardSubscriptions};
 use quorate::revision::client::{Client, Output};
 use quorate::revision::{Config, LeaseGrantRequest, Output as Told, RangeRequest, Store};
-use quorate::saved;
+use quorate::saved::Saved;
 use quorate::sentinel::Sentinel;
 use quorate::sentinel::discovery::Discovery;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 fn stored(name: &str) -> Vec<u8> {
     of_version(1, name)
@@ -23,22 +21,24 @@ fn of_version(version: u8, name: &str) -> Vec<u8> {
 }
 
 /// The machine of a sample. Written again, it is the same.
-fn open<M: Serialize + DeserializeOwned>(kind: &str, name: &str, hash: fn(&M) -> u64) -> M {
-    let machine = saved::from_bytes(kind, &stored(name), hash).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let again = saved::to_bytes(kind, hash(&machine), &machine);
-    let read = saved::from_bytes(kind, &again, hash).expect("what was written just now");
-    assert_eq!(saved::to_bytes(kind, hash(&read), &read), again, "{name}");
+fn open<M: Saved>(name: &str) -> M {
+    let machine = M::from_state(&stored(name)).unwrap_or_else(|error| panic!("{name}: {error}"));
+    let again = machine.state();
+    assert_eq!(
+        M::from_state(&again).expect("what was written just now").state(),
+        again,
+        "{name}"
+    );
     // These have fields that came with version 3.
     for version in (2..=3).filter(|_| ["node", "cache", "transaction"].contains(&name)) {
-        let later =
-            saved::from_bytes(kind, &of_version(version, name), hash).expect("the same machine in a later format");
-        assert_eq!(hash(&later), hash(&machine), "{name} {version}");
+        let later = M::from_state(&of_version(version, name)).expect("the same machine in a later format");
+        assert!(later.state() == again, "{name} {version}");
     }
     machine
 }
 
 fn client(name: &str) -> Client {
-    open("client", name, Client::state_hash)
+    open(name)
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn saved_etcd_clients_are_restored() {
 
 #[test]
 fn a_saved_store_is_restored() {
-    let store: Store = open("store", "store", Store::state_hash);
+    let store: Store = open("store");
     let all = RangeRequest {
         key: b"a".to_vec(),
         ..RangeRequest::default()
@@ -91,10 +91,7 @@ fn a_saved_store_is_restored() {
 /// Whether it was saved with leases or before it had any.
 #[test]
 fn a_restored_standalone_store_still_expires_leases() {
-    let again = |store: &Store| -> Store {
-        let bytes = saved::to_bytes("store", store.state_hash(), store);
-        saved::from_bytes("store", &bytes, Store::state_hash).expect("what was written just now")
-    };
+    let again = |store: &Store| Store::from_state(&store.state()).expect("what was written just now");
     let mut store = again(&Store::new(Config::default()));
     store
         .lease_grant(&LeaseGrantRequest { ttl: 5, id: 7 }, 0)
@@ -106,29 +103,35 @@ fn a_restored_standalone_store_still_expires_leases() {
 
 #[test]
 fn a_saved_router_and_subscriptions_are_restored() {
-    let mut router: Router = open("router", "router", Router::state_hash);
+    let mut router: Router = open("router");
     assert_matches!(router.poll(), Some(RouterOutput::Send { .. }));
-    let subscriptions: ShardSubscriptions =
-        open("shard_subscriptions", "subscriptions", ShardSubscriptions::state_hash);
+    let subscriptions: ShardSubscriptions = open("subscriptions");
     assert_eq!(subscriptions.standing().count(), 0);
 }
 
 #[test]
 fn a_saved_cluster_node_sentinel_and_discovery_are_restored() {
-    let node: Node = open("node", "node", Node::state_hash);
+    let node: Node = open("node");
     assert_eq!(node.current_epoch(), 6);
-    let _: Sentinel = open("sentinel", "sentinel", Sentinel::state_hash);
-    let _: Discovery = open("discovery", "discovery", Discovery::state_hash);
+    let _: Sentinel = open("sentinel");
+    let _: Discovery = open("discovery");
 }
 
 #[test]
-fn a_corrupt_or_mismatched_state_is_rejected() {
+fn a_state_without_a_checksum_must_parse_to_its_end() {
     let whole = stored("node");
-    let open = |bytes: &[u8]| saved::from_bytes("node", bytes, Node::state_hash);
-    assert!(open(&whole[..whole.len() - 1]).is_err());
-    let mut other = whole.clone();
-    let last = other.len() - 1;
-    other[last] ^= 1;
-    assert!(open(&other).is_err());
-    assert!(saved::from_bytes("router", &whole, Router::state_hash).is_err());
+    assert!(Node::from_state(&whole[..whole.len() - 1]).is_err());
+    assert!(Node::from_state(&[&whole[..], b"\0"].concat()).is_err());
+    assert!(Router::from_state(&whole).is_err());
+}
+
+#[test]
+fn a_store_without_a_checksum_is_verified_by_its_hash() {
+    let mut bytes = stored("store");
+    let value = bytes
+        .iter()
+        .rposition(|&byte| byte == b'3')
+        .expect("the value of the key a");
+    bytes[value] = b'4';
+    assert!(Store::from_state(&bytes).is_err_and(|error| error.to_string().contains("checksum")));
 }

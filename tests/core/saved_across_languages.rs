@@ -7,7 +7,7 @@ use quorate::raft;
 use quorate::replication::{Ledger, Server};
 use quorate::revision::client::Client;
 use quorate::revision::{Auth, Store};
-use quorate::saved::{self, Saved};
+use quorate::saved::Saved;
 use quorate::sentinel::discovery::{Discovery, Output};
 use quorate::sentinel::{self, Framed, Sentinel};
 
@@ -20,10 +20,21 @@ fn sample(name: &str) -> Vec<u8> {
     std::fs::read(format!("{}/saved/{name}.state", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
+/// Returns a state without its first line, whose hash depends on the release that wrote it.
+fn fields(state: &[u8]) -> &[u8] {
+    match state.starts_with(b"quorate") {
+        true => state.splitn(2, |&byte| byte == b'\n').last().unwrap(),
+        false => state,
+    }
+}
+
 fn assert_round_trip<M: Saved>(kind: &str) {
     let bytes = sample(&format!("checksummed/{kind}"));
     let machine = M::from_state(&bytes).unwrap_or_else(|error| panic!("{kind}: {error}"));
-    assert!(machine.state() == bytes, "{kind} was saved differently");
+    assert!(
+        fields(&machine.state()) == fields(&bytes),
+        "{kind} was saved differently"
+    );
     // Every bit of the first line, and one bit in each of about 200 further bytes.
     let line = bytes.iter().position(|&byte| byte == b'\n').unwrap();
     let in_line = (0..=line).flat_map(|index| (0..8).map(move |bit| (index, bit)));
@@ -72,11 +83,13 @@ fn raft_nodes_are_saved_as_they_were_read() {
 }
 
 #[test]
-fn a_state_with_a_checksum_does_not_depend_on_the_state_hash() {
-    let bytes = sample("checksummed/router");
-    let router: Router = saved::from_bytes("router", &bytes, |_| panic!("the hash was computed")).unwrap();
-    let with_another_hash = saved::to_bytes("router", router.state_hash() ^ 1, &router);
-    assert_eq!(Router::from_state(&with_another_hash).unwrap().state(), bytes);
+fn the_state_hash_is_that_of_the_saved_fields() {
+    let router = Router::from_state(&sample("checksummed/router")).unwrap();
+    let fnv = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
+    assert_eq!(
+        router.state_hash(),
+        fields(&router.state()).iter().fold(0xcbf2_9ce4_8422_2325, fnv)
+    );
 }
 
 #[test]
@@ -89,20 +102,19 @@ fn a_partly_received_reply_is_continued() {
 #[test]
 fn a_partly_received_reply_is_not_dropped_silently() {
     let bytes = sample("checksummed/discovery");
-    for result in [
-        Discovery::from_state(&bytes),
-        saved::from_bytes("discovery", &bytes, Discovery::state_hash),
-    ] {
-        assert!(result.unwrap_err().to_string().contains("sentinel::Framed"));
-    }
+    assert!(
+        Discovery::from_state(&bytes)
+            .unwrap_err()
+            .to_string()
+            .contains("sentinel::Framed")
+    );
 }
 
 #[test]
 fn states_without_decoders_open_and_read_their_links() {
     for name in ["3/discovery-from-rust", "3/discovery-from-c"] {
         let bytes = sample(name);
-        let plain = Discovery::from_state(&bytes).unwrap();
-        assert!(saved::from_bytes("discovery", &bytes, Discovery::state_hash).unwrap() == plain);
+        assert!(Discovery::from_state(&bytes).is_ok());
         let mut discovery = Framed::<Discovery>::from_state(&bytes).unwrap();
         discovery.received(1, ANSWERS, 1).unwrap();
         assert_connects_to_the_master(&mut discovery);
@@ -111,15 +123,9 @@ fn states_without_decoders_open_and_read_their_links() {
 
 #[test]
 fn a_state_from_a_compiler_with_other_unicode_tables_opens() {
-    let mut bytes = sample("3/discovery-unicode-16");
+    let bytes = sample("3/discovery-unicode-16");
     let discovery = Discovery::from_state(&bytes).unwrap();
     assert_eq!(discovery.config().name, "prices-\u{20c1}");
-    let open = |bytes: &[u8]| saved::from_bytes("discovery", bytes, Discovery::state_hash);
-    assert!(open(&bytes).unwrap() == discovery);
-    let name = bytes.windows(6).position(|window| window == b"prices").unwrap();
-    bytes[name] = b'P';
-    assert!(Discovery::from_state(&bytes).is_err());
-    assert!(open(&bytes).is_err());
 }
 
 #[test]
@@ -175,6 +181,6 @@ fn the_samples_with_default_settings_are_those_of_today() {
         ("sentinel", Framed::new(Sentinel::new(config, &[], 0).unwrap()).state()),
         ("server", Server::new(Default::default(), 0).unwrap().state()),
     ] {
-        assert!(state == sample(&format!("defaults/{kind}")), "{kind}");
+        assert!(fields(&state) == fields(&sample(&format!("defaults/{kind}"))), "{kind}");
     }
 }

@@ -29,6 +29,8 @@ const KINDS = {
 };
 
 const sample = (name) => readFileSync(new URL(`${name}.state`, SAVED));
+/** Returns a state without its first line, whose hash depends on the release that wrote it. */
+const fields = (state) => state.subarray(state.includes("quorate") ? state.indexOf("\n") : 0);
 
 test("every sample has a class", () => {
   const files = Object.keys(KINDS).map((kind) => `${kind}.state`);
@@ -38,7 +40,7 @@ test("every sample has a class", () => {
 for (const [kind, type] of Object.entries(KINDS)) {
   test(`a state is saved as it was read: ${kind}`, () => {
     const state = sample(`checksummed/${kind}`);
-    assert.deepEqual(Buffer.from(type.fromState(state).state()), state);
+    assert.deepEqual(fields(Buffer.from(type.fromState(state).state())), fields(state));
     state[state.length - 1] ^= 1;
     assert.throws(() => type.fromState(state), { code: "invalid_state" });
   });

@@ -32,6 +32,11 @@ def sample(name):
     return (SAVED / f"{name}.state").read_bytes()
 
 
+def fields(state):
+    """Returns a state without its first line, whose hash depends on the release that wrote it."""
+    return state.partition(b"\n")[2] if state.startswith(b"quorate") else state
+
+
 def test_every_sample_has_a_class():
     assert sorted(path.stem for path in (SAVED / "checksummed").iterdir()) == sorted(KINDS)
 
@@ -39,8 +44,8 @@ def test_every_sample_has_a_class():
 @pytest.mark.parametrize("kind", KINDS)
 def test_saved_state_round_trips_and_a_bad_checksum_is_refused(kind):
     state = sample(f"checksummed/{kind}")
-    assert KINDS[kind].from_state(state).state() == state
-    assert pickle.loads(pickle.dumps(KINDS[kind].from_state(state))).state() == state
+    assert fields(KINDS[kind].from_state(state).state()) == fields(state)
+    assert fields(pickle.loads(pickle.dumps(KINDS[kind].from_state(state))).state()) == fields(state)
     with pytest.raises(quorate.Error) as refused:
         KINDS[kind].from_state(state[:-1] + bytes([state[-1] ^ 1]))
     assert refused.value.code == "invalid_state"
@@ -78,4 +83,4 @@ def machines_with_default_settings():
 
 def test_the_defaults_of_settings_are_those_of_the_core():
     for kind, machine in machines_with_default_settings().items():
-        assert machine.state() == sample(f"defaults/{kind}"), kind
+        assert fields(machine.state()) == fields(sample(f"defaults/{kind}")), kind

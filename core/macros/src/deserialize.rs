@@ -5,8 +5,6 @@ use quote::{ToTokens, format_ident, quote};
 use syn::ext::IdentExt;
 use syn::{Attribute, Data, DataEnum, DeriveInput, Error, Fields, Ident, LitStr, Path, Result};
 
-use crate::names::snake_case;
-
 /// The `serde` attributes of a type, a variant or a field.
 #[derive(Default)]
 struct Options {
@@ -61,7 +59,6 @@ pub(crate) fn expand(item: TokenStream) -> Result<TokenStream> {
     };
     Ok(quote! {
         #[automatically_derived]
-        #[allow(deprecated)]
         impl<'de> serde::Deserialize<'de> for #ident {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> core::result::Result<Self, D::Error> {
                 #call
@@ -129,7 +126,6 @@ fn expand_enum(item: &DeriveInput, data: &DataEnum) -> Result<(TokenStream, Toke
     let body = match_variant(&arms);
     let mut implementations = quote! {
         #[automatically_derived]
-        #[allow(deprecated)]
         impl<'de> crate::de::Enum<'de> for #ident {
             fn read<A: serde::de::VariantAccess<'de>>(_variant: usize, access: A) -> core::result::Result<Self, A::Error> {
                 #body
@@ -140,6 +136,18 @@ fn expand_enum(item: &DeriveInput, data: &DataEnum) -> Result<(TokenStream, Toke
         implementations.extend(implement_record(ident, &match_variant(&record_arms)));
     }
     Ok((call, implementations))
+}
+
+/// Returns a variant's name as serde's `rename_all = "snake_case"` spells it.
+fn snake_case(variant: &str) -> String {
+    let mut name = String::new();
+    for letter in variant.chars() {
+        if letter.is_uppercase() && !name.is_empty() {
+            name.push('_');
+        }
+        name.push(letter.to_ascii_lowercase());
+    }
+    name
 }
 
 /// Returns a `match` on the variant's index. That is always one of the arms', so the last arm is the wildcard.
@@ -154,7 +162,6 @@ fn match_variant(arms: &[(usize, TokenStream)]) -> TokenStream {
 fn implement_record(ident: &Ident, body: &TokenStream) -> TokenStream {
     quote! {
         #[automatically_derived]
-        #[allow(deprecated)]
         impl<'de> crate::de::Record<'de> for #ident {
             fn read<S: crate::de::Source<'de>>(
                 _variant: usize,

@@ -4,11 +4,9 @@ use alloc::borrow::ToOwned;
 use alloc::string::String;
 use core::fmt;
 
-use crate::hash::pinned;
 use crate::text::number;
 
 /// A node's host and client port. The host is an IP address or a host name, without brackets.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Address {

@@ -7,10 +7,8 @@ use core::ops::RangeInclusive;
 use super::SLOTS;
 use super::address::Address;
 use super::map::{ClusterNode, Health, NodeRole, SlotMap};
-use crate::hash::pinned;
 
 /// The reason why slots changed owner.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Why {
@@ -25,7 +23,6 @@ pub enum Why {
 }
 
 /// A difference between two slot maps. A node is identified by its ID, or by its address if it has no ID.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

@@ -9,10 +9,8 @@ use core::ops::RangeInclusive;
 
 use super::address::Address;
 use super::{SLOTS, key_slot};
-use crate::hash::{Pinned, Text, pinned};
 
 /// A node's role in its shard.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum NodeRole {
@@ -23,7 +21,6 @@ pub enum NodeRole {
 }
 
 /// A node's health, as seen by the queried node.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Health {
@@ -38,7 +35,6 @@ pub enum Health {
 }
 
 /// A cluster node, as described by `CLUSTER SLOTS`, `SHARDS` or `NODES`. `CLUSTER NODES` fills in the most fields.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct ClusterNode {
@@ -113,7 +109,6 @@ impl ClusterNode {
 }
 
 /// A primary and its replicas, as indices into [`SlotMap::nodes`].
-#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Shard {
@@ -124,7 +119,6 @@ pub struct Shard {
 }
 
 /// A slot that the queried node is migrating or importing.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct OpenSlot {
@@ -137,7 +131,6 @@ pub struct OpenSlot {
 }
 
 /// The direction of a slot migration, as seen by the queried node.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum OpenWay {
@@ -148,7 +141,6 @@ pub enum OpenWay {
 }
 
 /// A range of consecutive slots that one shard serves.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct SlotRange {
@@ -408,7 +400,6 @@ impl SlotMap {
 
 /// The serialized form of a map, with ranges instead of the table.
 #[cfg(feature = "serde")]
-#[crate::hash::serde_names("Saved nodes shards ranges open")]
 #[derive(serde::Serialize, crate::de::Deserialize)]
 struct Saved {
     nodes: Vec<ClusterNode>,
@@ -459,14 +450,5 @@ impl fmt::Debug for SlotMap {
             .field("ranges", &self.ranges())
             .field("open", &self.open)
             .finish()
-    }
-}
-
-impl Pinned for SlotMap {
-    fn write(&self, text: &mut Text) {
-        text.record(
-            "SlotMap nodes shards ranges open",
-            &[&self.nodes, &self.shards, &self.ranges(), &self.open],
-        );
     }
 }

@@ -10,7 +10,7 @@ use core::slice;
 use super::order::{Gap, Indexes, release_spare};
 use super::set::{self, SortedSet};
 
-/// A map with the methods, iteration order, `Debug` text, state hash and serde form of a `BTreeMap`.
+/// A map with the methods, iteration order, `Debug` text and serde form of a `BTreeMap`.
 ///
 /// Lookups, insertions and removals are logarithmic. Iterating mutably or by value takes linear time to start.
 #[derive(Clone)]

@@ -8,7 +8,7 @@ use core::ops::{Bound, RangeBounds};
 
 use super::order::{Gap, Indexes, Order, release_spare};
 
-/// A set with the methods, complexity, iteration order, `Debug` text, state hash and serde form of a `BTreeSet`.
+/// A set with the methods, complexity, iteration order, `Debug` text and serde form of a `BTreeSet`.
 #[derive(Clone)]
 pub struct SortedSet<K> {
     pub(super) order: Order,

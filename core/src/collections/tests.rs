@@ -8,7 +8,6 @@ use core::ops::{Bound, RangeBounds};
 use proptest::prelude::*;
 
 use super::*;
-use crate::hash::of_text;
 
 fn steps() -> impl Strategy<Value = Vec<(u8, u8, u8)>> {
     prop::collection::vec((0..32_u8, 0..96_u8, any::<u8>()), 0..300)
@@ -47,7 +46,6 @@ proptest! {
         prop_assert!(ours.range(bounds).eq(tree.iter().filter(|(key, _)| bounds.contains(key))));
         prop_assert!(ours.values().rev().eq(tree.values().rev()));
         prop_assert_eq!(format!("{ours:#?}"), format!("{tree:#?}"));
-        prop_assert_eq!(of_text(&ours), of_text(&SortedMap::from_iter(tree.clone())));
         #[cfg(feature = "serde")]
         {
             prop_assert_eq!(crate::saved::encode(&ours), crate::saved::encode(&tree));

@@ -3,10 +3,8 @@
 use core::fmt;
 
 use super::Folded;
-use crate::hash::pinned;
 
 /// The alternative to a command that is rejected because it would change the state of a shared connection.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -93,7 +91,6 @@ pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, In
 }
 
 /// Whether a command blocks its connection, with its timeout in milliseconds. `None` means no timeout.
-#[pinned("No, Alone, InLine")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(crate) enum Waits {
@@ -101,9 +98,11 @@ pub(crate) enum Waits {
     #[default]
     No,
     /// The command waits for other clients. It needs a dedicated connection, so that it does not delay other commands.
+    #[cfg_attr(feature = "serde", serde(rename = "Alone"))]
     OwnConnection(Option<u64>),
     /// `WAIT` and `WAITAOF` refer to earlier writes on the same connection (`client.woff`). On a dedicated connection
     /// they would succeed at once and prove nothing. So they share the connection of the writes.
+    #[cfg_attr(feature = "serde", serde(rename = "InLine"))]
     SameConnection(Option<u64>),
 }
 

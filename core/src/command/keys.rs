@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 #[cfg(feature = "serde")]
 use super::by_name;
 use super::{BeginSearch, CommandFlag, CommandInfo, CommandName, FindKeys, KeySpec};
-use crate::hash::pinned;
 
 macro_rules! access {
     ($($(#[doc = $doc:literal])+ $name:ident = $bit:literal, $text:literal;)+) => {
@@ -68,7 +67,6 @@ impl KeyPosition {
 }
 
 /// The reason why a command's keys cannot be determined.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -11,8 +11,6 @@ mod traits;
 
 use core::fmt;
 
-use crate::hash::pinned;
-
 pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(crate) use keys::known_keys;
@@ -32,7 +30,6 @@ pub(crate) use {recent::CommandCache, traits::ChangeProof, traits::is_node_local
 /// assert!(mget.is_readonly());
 /// assert_eq!(mget.request_policy, RequestPolicy::MultiShard);
 /// ```
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommandInfo {
     /// The command name in lowercase. A subcommand follows a `|`, as in `config|get`.
@@ -110,7 +107,6 @@ flags! {
 }
 
 /// A key specification: how to find one group of keys among a command's arguments, and how they are accessed.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeySpec {
     /// The start of the search for keys (`begin_search`).
@@ -122,7 +118,6 @@ pub struct KeySpec {
 }
 
 /// The first step of a key specification (`begin_search`): the argument at which the search for keys starts.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BeginSearch {
     /// Start at the argument with this index. The command name is 0.
@@ -135,7 +130,6 @@ pub enum BeginSearch {
 }
 
 /// The second step of a key specification (`find_keys`): which arguments from the start of the search are keys.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FindKeys {
     /// Every `step`-th argument from the start of the search to `last`.
@@ -163,7 +157,6 @@ pub enum FindKeys {
 }
 
 /// The nodes that a command is sent to (the command tip `request_policy`).
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum RequestPolicy {
@@ -180,7 +173,6 @@ pub enum RequestPolicy {
 }
 
 /// The rule for combining the replies to a command that was sent to several nodes (the command tip `response_policy`).
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum ResponsePolicy {

@@ -7,7 +7,6 @@ use super::message::{ConfChangeKind, ConfChangeSingle, ConfChangeV2, ConfState, 
 use super::progress::{Progress, Window};
 use super::quorum::{self, Acked, VoteResult};
 use super::saved::{Saved, Sink, Source, saved};
-use crate::hash::serde_names;
 
 /// A sorted set of node IDs. Groups are small, so a sorted array is faster than a tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -203,7 +202,6 @@ impl MembershipError {
 /// assert_eq!(joint.leave_joint()?.config().to_string(), "voters=(1 2 3)");
 /// # Ok::<(), MembershipError>(())
 /// ```
-#[serde_names("Members config progress window")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Members {

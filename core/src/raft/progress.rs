@@ -5,7 +5,6 @@ use core::fmt;
 
 use super::saved::saved;
 use super::step::LIMIT;
-use crate::hash::serde_names;
 
 /// The mode in which a leader replicates to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -20,10 +19,6 @@ pub enum ProgressState {
 }
 
 /// The leader's view of replication to one member.
-#[serde_names(
-    "Progress matched next sent_commit state pending_snapshot recent_active flow_paused inflights is_learner
-     commit_group"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Progress {
@@ -215,7 +210,6 @@ impl fmt::Display for Progress {
 }
 
 /// The limits on unacknowledged appends to one member.
-#[serde_names("Window messages bytes")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Window {
@@ -225,7 +219,6 @@ pub(super) struct Window {
 }
 
 /// The unacknowledged appends to one member, each as its last index and its payload size.
-#[serde_names("Inflights window bytes messages")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Inflights {

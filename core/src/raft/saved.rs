@@ -13,7 +13,7 @@ use super::message::{Data, Snapshot};
 use super::state::Raft;
 use crate::added::Discarded;
 use crate::collections::SortedMap;
-use crate::hash::StateHasher;
+use crate::fnv::StateHasher;
 use crate::random::Random;
 
 /// The version of a state whose later fields all have their default value. It ends before them.

@@ -4,14 +4,11 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::hash::{Pinned, Text, serde_names};
-
 /// The replication backlog: the most recent bytes of the stream, addressed by offset. The first byte of a history has
 /// offset 1.
 ///
 /// It grows as bytes arrive, up to its size. Redis 7 stores its backlog in blocks of 16 KiB or more and drops whole
 /// blocks, so a real server may keep up to one block more.
-#[serde_names("Backlog size first bytes digest")]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Backlog {
@@ -19,8 +16,9 @@ pub struct Backlog {
     /// The offset of the oldest byte, or of the next byte if the backlog is empty.
     first: u64,
     bytes: VecDeque<u8>,
-    /// A running hash of all bytes ever pushed, so that the state hash need not read the bytes.
-    digest: u64,
+    /// Stored states have a number here.
+    #[cfg_attr(feature = "serde", serde(rename = "digest"))]
+    unused: u64,
 }
 
 impl Backlog {
@@ -30,7 +28,7 @@ impl Backlog {
             size,
             first: offset.saturating_add(1),
             bytes: VecDeque::new(),
-            digest: 0xcbf2_9ce4_8422_2325,
+            unused: 0,
         }
     }
 
@@ -39,9 +37,6 @@ impl Backlog {
     /// # Complexity
     /// Linear in `bytes`.
     pub fn push(&mut self, bytes: &[u8]) {
-        for &byte in bytes {
-            self.digest = (self.digest ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-        }
         self.bytes.extend(bytes);
         self.trim();
     }
@@ -96,28 +91,7 @@ impl Backlog {
 
 impl fmt::Debug for Backlog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "Backlog({}..{} of {}, {:016x})",
-            self.first,
-            self.next(),
-            self.size,
-            self.digest
-        )
-    }
-}
-
-impl Pinned for Backlog {
-    fn write(&self, text: &mut Text) {
-        text.token("Backlog(");
-        text.decimal(self.first);
-        text.token("..");
-        text.decimal(self.next());
-        text.token(" of ");
-        text.decimal(self.size);
-        text.token(", ");
-        text.hex(self.digest, 16);
-        text.token(")");
+        write!(f, "Backlog({}..{} of {})", self.first, self.next(), self.size)
     }
 }
 

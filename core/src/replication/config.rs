@@ -3,12 +3,10 @@
 use alloc::string::String;
 
 use super::error::ConfigError;
-use crate::hash::pinned;
 use crate::secrets::debug_without_secrets;
 
 /// The settings of a replication [`Server`](super::Server). Names and defaults follow `redis.conf` of Redis 7.0. An
 /// empty string counts as unset.
-#[pinned]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct Config {

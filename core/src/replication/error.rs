@@ -3,7 +3,6 @@
 use alloc::string::String;
 
 use super::{ClientId, ReplicaId};
-use crate::hash::pinned;
 
 /// The reason why a replication server rejected an input. The state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -96,7 +95,6 @@ impl Error {
 }
 
 /// The reason why replication rejects a client's command. [`reply`](Self::reply) returns the server's error reply.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

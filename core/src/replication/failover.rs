@@ -7,11 +7,9 @@ use super::error::Error;
 use super::primary::{Replica, integer};
 use super::replica::PrimaryAddress;
 use super::server::Server;
-use crate::hash::pinned;
 use crate::host::same_host;
 
 /// A failover in progress.
-#[pinned("Failover to until_ms force")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Failover {

@@ -4,7 +4,6 @@ use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
 
-use crate::hash::{Pinned, Text};
 use crate::random::Random;
 
 /// The number of hexadecimal digits in an ID.
@@ -45,14 +44,6 @@ impl fmt::Display for ReplicationId {
 impl fmt::Debug for ReplicationId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
-    }
-}
-
-impl Pinned for ReplicationId {
-    fn write(&self, text: &mut Text) {
-        for byte in self.0 {
-            text.hex(byte.into(), 2);
-        }
     }
 }
 

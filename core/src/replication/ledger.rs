@@ -8,7 +8,6 @@ use super::id::ReplicationId;
 use super::output::HistoryCause;
 use super::psync::History;
 use crate::collections::SortedMap;
-use crate::hash::{self, pinned};
 
 /// The ID of a server in a ledger. The caller chooses it.
 pub type ServerId = u64;
@@ -46,7 +45,6 @@ pub enum Risk {
 }
 
 /// A group of acknowledged writes of one history that were lost at the same moment.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Loss {
@@ -125,7 +123,6 @@ impl DuplicateWrite {
 /// assert_eq!(ledger.status(7), Some(WriteStatus::Lost { at_ms: 13_000 }));
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
-#[pinned("Ledger servers forks writes places losses")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Ledger {
@@ -133,11 +130,11 @@ pub struct Ledger {
     forks: SortedMap<ReplicationId, Fork>,
     /// The writes of each history, sorted by offset.
     writes: SortedMap<ReplicationId, Vec<Entry>>,
+    #[cfg_attr(feature = "serde", serde(rename = "places"))]
     locations: SortedMap<WriteId, (ReplicationId, u64)>,
     losses: Vec<Loss>,
 }
 
-#[pinned("Position id offset")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Position {
@@ -146,7 +143,6 @@ struct Position {
 }
 
 /// The point at which a history forked from its parent.
-#[pinned("Fork parent shared")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Fork {
@@ -155,7 +151,6 @@ struct Fork {
     shared: u64,
 }
 
-#[pinned("Entry offset write acked_ms lost_ms")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Entry {
@@ -299,8 +294,9 @@ impl Ledger {
     }
 
     /// Returns a hash of the ledger's whole state, the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     // ---- histories

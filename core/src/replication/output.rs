@@ -7,10 +7,8 @@ use alloc::vec::Vec;
 use super::psync::History;
 use super::trace::Trace;
 use super::{ClientId, ReplicaId};
-use crate::hash::pinned;
 
 /// An action that the caller must carry out for a replication server, or an event that it may observe.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -121,7 +119,6 @@ pub enum Output {
 }
 
 /// The reason why a server's replication ID changed.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum HistoryCause {
@@ -137,7 +134,6 @@ pub enum HistoryCause {
 }
 
 /// The framing of a snapshot on the wire.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Framing {
@@ -167,7 +163,6 @@ impl Framing {
 }
 
 /// The queue of outputs that are not polled yet.
-#[pinned("Outbox trace queue")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Outbox {

@@ -11,11 +11,9 @@ use super::replica::LinkState;
 use super::server::Server;
 use super::trace::Trace;
 use crate::added::Added;
-use crate::hash::pinned;
 use crate::resp::write_command;
 
 /// The synchronization state of a replica, as its primary sees it.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum ReplicaState {
@@ -44,7 +42,6 @@ impl ReplicaState {
 }
 
 /// A connected replica, as its primary sees it.
-#[pinned("Replica id ip port eof psync2 state ack_offset ack_s held snapshot_offset starts_on_ack heard_s used_sync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Replica {
@@ -91,7 +88,6 @@ impl Replica {
 }
 
 /// All replicas of a server.
-#[pinned("Replicas list good snapshot selected none_since_s loops")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Replicas {
@@ -109,7 +105,6 @@ pub(super) struct Replicas {
 }
 
 /// The snapshot in progress. There is at most one at a time.
-#[pinned("Snapshot diskless taken")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Snapshot {

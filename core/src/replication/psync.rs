@@ -4,10 +4,8 @@ use alloc::vec::Vec;
 
 use super::backlog::Backlog;
 use super::id::ReplicationId;
-use crate::hash::pinned;
 
 /// A server's position in the replication history: its replication IDs and offset.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct History {
@@ -20,7 +18,6 @@ pub struct History {
 }
 
 /// A server's previous replication ID, and the offset at which the current history forked from it.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct SecondId {
@@ -47,7 +44,6 @@ impl History {
 }
 
 /// The arguments of a replica's `PSYNC id offset` command.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct PsyncRequest {
@@ -89,7 +85,6 @@ impl PsyncRequest {
 }
 
 /// The way in which a replica is resynchronized.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Resync {
@@ -110,7 +105,6 @@ pub enum Resync {
 }
 
 /// The reason why a replica needs a full resynchronization.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -134,7 +128,6 @@ pub enum FullReason {
 }
 
 /// The data that a replica loses in a full resynchronization: the bytes in its history that the primary does not have.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Discarded {

@@ -10,15 +10,13 @@ use super::psync::{History, PsyncRequest};
 use super::server::Server;
 use super::stream::{Stream, Transfer};
 use super::trace::Trace;
-use crate::added::{Added, Unhashed};
-use crate::hash::pinned;
+use crate::added::Added;
 use crate::resp::write_command;
 
 /// The maximum length of a handshake reply or a snapshot header, in bytes.
 const MAX_LINE: usize = 1_024;
 
 /// The address of a primary.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct PrimaryAddress {
@@ -29,7 +27,6 @@ pub struct PrimaryAddress {
 }
 
 /// The state of a replica's link to its primary (`repl_state`).
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum LinkState {
@@ -77,7 +74,6 @@ impl LinkState {
 }
 
 /// A replica's link to its primary.
-#[pinned("Link primary state attempt line transfer_s heard_s transfer stream cached down_since_s closed database")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Link {
@@ -101,7 +97,7 @@ pub(super) struct Link {
     closed: bool,
     /// The database that the primary's stream has selected.
     #[cfg_attr(feature = "serde", serde(default))]
-    database: Added<Unhashed<u32>, 4>,
+    database: Added<u32, 4>,
 }
 
 impl Link {
@@ -190,7 +186,7 @@ impl Server {
     /// Sets the database that the primary's stream has selected, from a snapshot's `repl-stream-db`. Call this before
     /// [`snapshot_loaded`](Self::snapshot_loaded), or after [`restore`](Self::restore).
     pub fn set_stream_database(&mut self, database: u32) {
-        **self.link.database = database;
+        *self.link.database = database;
     }
 
     /// Tells primaries, from the next connection on, that the driver can load the snapshots of this Valkey version.
@@ -208,7 +204,7 @@ impl Server {
     pub fn stream_database(&self) -> u32 {
         match self.is_primary() {
             true => self.replicas.selected.unwrap_or(0),
-            false => **self.link.database,
+            false => *self.link.database,
         }
     }
 

@@ -15,7 +15,6 @@ use super::replica::{Link, LinkState, PrimaryAddress};
 use super::trace::Trace;
 use super::wait::Waits;
 use crate::added::Added;
-use crate::hash::{self, pinned};
 use crate::host::same_host;
 use crate::random::Random;
 
@@ -43,7 +42,6 @@ pub enum Access {
 }
 
 /// The replication logic of one Redis server, as a state machine without IO. See the [module](super) for the contract.
-#[pinned("Server config now_ms random history backlog replicas link waits out cron_at_ms failover version")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Server {
@@ -322,8 +320,9 @@ impl Server {
     }
 
     /// Returns a hash of the server's whole state, the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     // ---- shared with the other modules

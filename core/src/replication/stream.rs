@@ -6,14 +6,12 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::id::ReplicationId;
-use crate::hash::{Pinned, Text, pinned};
 use crate::resp::{RequestDecoder, RequestLimits};
 
 /// The length of the marker that ends a snapshot of unknown length.
 const MARK: usize = 40;
 
 /// A snapshot transfer from the primary.
-#[pinned("Transfer history end loading")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Transfer {
@@ -23,7 +21,6 @@ pub(super) struct Transfer {
 }
 
 /// The way to detect the end of a snapshot.
-#[pinned("Bytes, Mark mark tail")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum End {
@@ -227,14 +224,6 @@ impl Eq for Stream {}
 impl fmt::Debug for Stream {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Stream({})", self.rest().escape_ascii())
-    }
-}
-
-impl Pinned for Stream {
-    fn write(&self, text: &mut Text) {
-        text.token("Stream(");
-        text.escaped_bytes(self.rest());
-        text.token(")");
     }
 }
 

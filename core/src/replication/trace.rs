@@ -6,10 +6,8 @@ use super::ReplicaId;
 use super::error::Refusal;
 use super::psync::{History, PsyncRequest, Resync};
 use super::replica::LinkState;
-use crate::hash::pinned;
 
 /// A diagnostic event from a replication server.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

@@ -7,10 +7,8 @@ use super::error::Error;
 use super::output::{Outbox, Output};
 use super::server::Server;
 use super::trace::Trace;
-use crate::hash::pinned;
 
 /// The clients that are blocked in `WAIT`.
-#[pinned("Waits waiting")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Waits {
@@ -18,7 +16,6 @@ pub(super) struct Waits {
     waiting: Vec<Wait>,
 }
 
-#[pinned("Wait client offset replicas deadline_ms")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Wait {

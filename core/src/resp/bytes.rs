@@ -7,8 +7,6 @@ use core::fmt;
 use core::hash::{Hash, Hasher};
 use core::ops::Deref;
 
-use crate::hash::{Pinned, Text};
-
 /// An owned byte string for replies. It is 40 bytes in size and stores up to 38 bytes inline, longer strings on the
 /// heap. Most strings in a reply are short, and an allocation costs more than parsing them.
 #[derive(Clone)]
@@ -187,14 +185,6 @@ impl Hash for Bytes {
 impl fmt::Debug for Bytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\"", self.escape_ascii())
-    }
-}
-
-impl Pinned for Bytes {
-    fn write(&self, text: &mut Text) {
-        text.token("\"");
-        text.escaped_bytes(self);
-        text.token("\"");
     }
 }
 

@@ -4,8 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
-use crate::hash::serde_names;
-
 /// The kind of a RESP decoding error. Each has a stable [`code`](Self::code), which is the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
@@ -111,7 +109,6 @@ const EXCERPT: usize = 24;
 
 /// An error for input that is not valid RESP or exceeds a limit. It persists until
 /// [`Decoder::reset`](super::Decoder::reset).
-#[serde_names("Error kind offset limit found_len found")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Error {

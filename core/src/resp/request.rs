@@ -13,7 +13,7 @@ use core::ops::Range;
 use super::error::CommitError;
 use super::inline::split_inline;
 use super::input::Input;
-use crate::hash::StateHasher;
+use crate::fnv::StateHasher;
 
 /// The limits on one request.
 ///

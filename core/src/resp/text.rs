@@ -19,7 +19,6 @@ use super::event::{Event, view_events};
 use super::number;
 use super::tape::Kind;
 use super::view::{Data, View};
-use crate::hash::Text;
 
 pub(super) fn write_view(f: &mut fmt::Formatter<'_>, view: &View<'_>) -> fmt::Result {
     write(f, view_events(view))
@@ -62,42 +61,6 @@ pub(super) fn write_debug<'a>(f: &mut fmt::Formatter<'_>, events: impl Iterator<
     )
 }
 
-/// Writes a value's text for state hashes.
-pub(super) fn write_pinned<'a>(text: &mut Text, events: impl Iterator<Item = Event<'a>>) {
-    let open = |text: &mut Text, kind| text.write_str(named_bracket(kind));
-    let leaf = |text: &mut Text, leaf| {
-        write_pinned_leaf(text, &leaf);
-        Ok(())
-    };
-    // Appending a token cannot fail.
-    let _ = walk(text, events, open, leaf);
-}
-
-fn write_pinned_leaf(text: &mut Text, leaf: &Data<'_>) {
-    let (open, bytes, close) = match *leaf {
-        Data::SimpleString(bytes) => ("SimpleString(\"", bytes, "\")"),
-        Data::SimpleError(bytes) => ("SimpleError(\"", bytes, "\")"),
-        Data::BulkString(bytes) => ("BulkString(\"", bytes, "\")"),
-        Data::BulkError(bytes) => ("BulkError(\"", bytes, "\")"),
-        Data::BigNumber(bytes) => ("BigNumber(", bytes, ")"),
-        Data::Verbatim { format, data } => {
-            text.token("Verbatim(");
-            text.escaped_bytes(&format);
-            (":\"", data, "\")")
-        }
-        Data::Null => return text.token("Null"),
-        Data::NullArray => return text.token("NullArray"),
-        Data::Integer(value) => return text.tuple("Integer", &[&value]),
-        Data::Boolean(value) => return text.tuple("Boolean", &[&value]),
-        Data::Double(value) => return text.tuple("Double", &[&value]),
-        // An owned value has no streamed strings, and aggregates are never leaves.
-        _ => return,
-    };
-    text.token(open);
-    text.escaped_bytes(bytes);
-    text.token(close);
-}
-
 fn named_bracket(kind: Kind) -> &'static str {
     match kind {
         Kind::Map => "Map {",
@@ -108,12 +71,12 @@ fn named_bracket(kind: Kind) -> &'static str {
     }
 }
 
-/// Writes events with brackets, commas and colons where they belong. State hashes depend on each write here.
-fn walk<'a, W: Write>(
-    f: &mut W,
+/// Writes events with brackets, commas and colons where they belong.
+fn walk<'a>(
+    f: &mut fmt::Formatter<'_>,
     events: impl Iterator<Item = Event<'a>>,
-    open: impl Fn(&mut W, Kind) -> fmt::Result,
-    leaf: impl Fn(&mut W, Data<'a>) -> fmt::Result,
+    open: impl Fn(&mut fmt::Formatter<'_>, Kind) -> fmt::Result,
+    leaf: impl Fn(&mut fmt::Formatter<'_>, Data<'a>) -> fmt::Result,
 ) -> fmt::Result {
     struct Level {
         kind: Kind,

@@ -9,7 +9,6 @@ use super::bytes::Bytes;
 use super::event::{Event, Step, ValueWalk, ViewWalk, value_events};
 use super::tape::Kind;
 use super::view::{Data, View};
-use crate::hash::{Pinned, Text};
 
 /// An owned RESP value.
 ///
@@ -414,12 +413,6 @@ impl fmt::Display for Value {
 impl fmt::Debug for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         super::text::write_debug(f, value_events(self))
-    }
-}
-
-impl Pinned for Value {
-    fn write(&self, text: &mut Text) {
-        super::text::write_pinned(text, value_events(self));
     }
 }
 

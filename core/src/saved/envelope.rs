@@ -1,13 +1,13 @@
-//! The first line of a state: format version, kind of machine, checksum and state hash.
+//! The first line of a state: format version, kind of machine, checksum and hash.
 
 use alloc::format;
 use alloc::vec::Vec;
 
 use serde::Serialize;
 
+use super::InvalidState;
 use super::compact::{Reader, Writer};
-use super::{InvalidState, expect_end};
-use crate::hash::StateHasher;
+use crate::fnv::StateHasher;
 
 /// The prefix of each format version, starting at 1. A version identifies the layout of the fields: see
 /// [`Added`](crate::added::Added).
@@ -19,10 +19,8 @@ const VERSIONS: [&str; 5] = [
     "quorate-state 5",
 ];
 
-/// Returns the first line followed by the machine's fields, in the oldest version from 3 on that holds them.
-///
-/// The state hash comes last, where releases without checksums look for it, so that most states survive a downgrade.
-pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
+/// Returns the oldest version from 3 on that holds the machine's fields, and those fields.
+fn fields(machine: &impl Serialize) -> (usize, Vec<u8>) {
     let write = |version| {
         let mut body = Vec::new();
         let mut writer = Writer::for_version(version, &mut body);
@@ -30,11 +28,27 @@ pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
         let _ = machine.serialize(&mut writer);
         (writer.needed_version, body)
     };
-    let (version, body) = match write(3) {
+    match write(3) {
         (later @ 4.., _) => write(later),
         written => written,
-    };
-    let version = VERSIONS[version - 1];
+    }
+}
+
+/// Returns the hash of the fields that a machine saves.
+pub(crate) fn hash(machine: &impl Serialize) -> u64 {
+    hash_of(&fields(machine).1)
+}
+
+fn hash_of(body: &[u8]) -> u64 {
+    let mut hasher = StateHasher::new();
+    hasher.raw(body);
+    hasher.finish()
+}
+
+/// Returns the first line followed by the machine's fields.
+pub(super) fn seal(kind: &str, machine: &impl Serialize) -> Vec<u8> {
+    let (version, body) = fields(machine);
+    let (version, hash) = (VERSIONS[version - 1], hash_of(&body));
     let checksum = checksum(kind, hash, &body);
     let line = format!("{version} {kind} sum={checksum:016x} {hash:016x}\n");
     [line.as_bytes(), &body].concat()
@@ -43,13 +57,12 @@ pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
 /// A state whose first line has been read.
 pub(super) struct Envelope<'a> {
     pub(super) body: Reader<'a>,
-    state_hash: u64,
-    /// `None` for a state without a checksum.
-    checksum_matches: Option<bool>,
+    /// The first line's hash, if the state has no checksum.
+    unchecked_hash: Option<u64>,
 }
 
 impl<'a> Envelope<'a> {
-    /// Checks the version and the kind.
+    /// Checks the version, the kind and the checksum.
     pub(super) fn open(kind: &str, bytes: &'a [u8]) -> Result<Self, InvalidState> {
         let after_prefix =
             |(version, prefix)| Some((version, bytes.strip_prefix(format!("{prefix} {kind} ").as_bytes())?));
@@ -62,19 +75,21 @@ impl<'a> Envelope<'a> {
             None => (None, rest),
         };
         let (hash, body) = hex_word(rest, b'\n')?;
+        if stored_checksum.is_some_and(|stored| version < 3 || stored != checksum(kind, hash, body)) {
+            return Err(damaged());
+        }
         Ok(Self {
             body: Reader::for_version(version, body),
-            state_hash: hash,
-            checksum_matches: stored_checksum.map(|stored| version >= 3 && stored == checksum(kind, hash, body)),
+            unchecked_hash: stored_checksum.is_none().then_some(hash),
         })
     }
 
-    /// Checks that the whole body was read, and verifies it by its checksum, or by its state hash if it has none.
-    pub(super) fn finish(self, hash_matches: impl FnOnce(u64) -> bool) -> Result<(), InvalidState> {
-        expect_end(&self.body)?;
-        match self.checksum_matches.unwrap_or_else(|| hash_matches(self.state_hash)) {
-            true => Ok(()),
-            false => Err(damaged()),
+    /// Verifies a state without a checksum by the hash in its first line, for a machine whose hash has never changed.
+    #[cfg(feature = "revision")]
+    pub(super) fn check_hash(&self, hash: impl FnOnce() -> u64) -> Result<(), InvalidState> {
+        match self.unchecked_hash {
+            Some(stored) if stored != hash() => Err(damaged()),
+            _ => Ok(()),
         }
     }
 }

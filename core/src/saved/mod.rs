@@ -16,12 +16,13 @@
 //! ```
 //!
 //! # Format
-//! A state is the line `quorate-state 3 KIND sum=CHECKSUM STATE_HASH`, followed by the machine's fields as [`encode`]
-//! writes them. The checksum is the 64-bit FNV-1a of the kind, the state hash and the fields' bytes.
-//! The version is 4 or 5 only if the machine uses a field that the version before lacks.
+//! A state is the line `quorate-state 3 KIND sum=CHECKSUM HASH`, followed by the machine's fields as [`encode`] writes
+//! them. The checksum is the 64-bit FNV-1a of the kind, the hash and the fields' bytes. The hash is that of the fields
+//! alone, and a reader does not compute it. The version is 4 or 5 only if the machine uses a field that the version
+//! before lacks.
 //!
-//! States of earlier releases have no `sum=`, and are verified by their state hash instead. Version 1 begins with
-//! `quorate 0.1.0`.
+//! The oldest states have no `sum=`. They open if they parse to their end, and a store also checks its hash. Version 1
+//! begins with `quorate 0.1.0`.
 
 mod compact;
 mod envelope;
@@ -34,7 +35,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use compact::{Reader, Writer};
-use envelope::Envelope;
+pub(crate) use envelope::hash;
 
 /// A machine that can be saved as bytes and restored, in any language.
 ///
@@ -69,30 +70,6 @@ impl InvalidState {
             expected: expected.into(),
         }
     }
-}
-
-/// Saves any serializable value under the name `kind`. For Quorate's own machines, use [`Saved::state`].
-pub fn to_bytes<M: Serialize>(kind: &str, hash: u64, machine: &M) -> Vec<u8> {
-    envelope::seal(kind, hash, machine)
-}
-
-/// Restores a value that [`to_bytes`] saved. For Quorate's own machines, use [`Saved::from_state`].
-///
-/// `hash` is only called for a state without a checksum.
-///
-/// # Errors
-/// [`InvalidState`] if the bytes are damaged, hold another `kind`, or have a later format version.
-pub fn from_bytes<M: DeserializeOwned>(
-    kind: &str,
-    bytes: &[u8],
-    hash: impl FnOnce(&M) -> u64,
-) -> Result<M, InvalidState> {
-    let mut envelope = Envelope::open(kind, bytes)?;
-    let machine = read(&mut envelope.body)?;
-    #[cfg(feature = "sentinel")]
-    machines::skip_idle_links(kind, &mut envelope.body)?;
-    envelope.finish(|stored| stored == hash(&machine) || machines::is_valid(kind, bytes))?;
-    Ok(machine)
 }
 
 /// Encodes a value without a version or checksum, for a reader of the same release.

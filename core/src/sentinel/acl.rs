@@ -10,13 +10,11 @@ use super::server::Sentinel;
 use super::syntax::{self, CATEGORIES, Command};
 use crate::added::Added;
 use crate::collections::SortedMap;
-use crate::hash::pinned;
 use crate::text::glob;
 
 pub(super) const DEFAULT_USER: &str = "default";
 
 /// The access rules that [`Config`](super::Config) does not hold.
-#[pinned("Acl users persists_requirepass")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Acl {
@@ -26,7 +24,6 @@ pub(super) struct Acl {
     pub(super) persists_requirepass: bool,
 }
 
-#[pinned("User is_enabled has_nopass passwords commands channels keys selectors")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct User {

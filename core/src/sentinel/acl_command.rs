@@ -12,14 +12,12 @@ use super::server::{ClientId, Millis, Sentinel};
 use super::session::{array, bulk, bulks, text};
 use super::syntax::{self, CATEGORIES, Command};
 use crate::collections::SortedSet;
-use crate::hash::serde_names;
 use crate::resp::Value;
 
 /// The maximum number of `ACL LOG` entries, and of characters in each logged name.
 const MAX_DENIALS: usize = 128;
 
 /// An entry of `ACL LOG`.
-#[serde_names("Denial reason object user count at")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Denial {

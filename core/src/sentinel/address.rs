@@ -4,11 +4,9 @@ use alloc::borrow::ToOwned;
 use alloc::string::String;
 use core::fmt;
 
-use crate::hash::pinned;
 use crate::host::{canonical_ip, same_host};
 
 /// The network address of a Redis server or a sentinel (`sentinelAddr`).
-#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Address {

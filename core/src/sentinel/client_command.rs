@@ -13,12 +13,10 @@ use super::server::{ClientId, Millis, Output, Sentinel};
 use super::session::{array, bulk, bulks, text};
 use super::syntax;
 use crate::collections::SortedMap;
-use crate::hash::serde_names;
 use crate::resp::Value;
 
 const DEFAULT_MAX_CLIENTS: u32 = 10_000;
 
-#[serde_names("Connections open max_clients denials")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Connections {
@@ -35,7 +33,6 @@ impl Connections {
     }
 }
 
-#[serde_names("Connection address name user opened_at active_at last_command skipped_replies is_killed")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Connection {

@@ -8,11 +8,9 @@ use alloc::vec::Vec;
 use super::Millis;
 use super::error::Error;
 use crate::collections::SharedSort;
-use crate::hash::pinned;
 use crate::secrets::debug_without_secrets;
 
 /// Settings of a [`Sentinel`](super::Sentinel).
-#[pinned]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Config {
@@ -131,7 +129,6 @@ pub(super) fn is_run_id(text: &str) -> bool {
 }
 
 /// The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -149,7 +146,6 @@ pub enum Profile {
 }
 
 /// Settings for one monitored master.
-#[pinned]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct MasterConfig {
@@ -232,7 +228,6 @@ impl MasterConfig {
 }
 
 /// Periods and timeouts in milliseconds. In Redis they are constants that only `SENTINEL DEBUG` can change.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Timing {

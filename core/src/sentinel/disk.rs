@@ -12,11 +12,9 @@ use super::instance::InstanceKind;
 use super::link::PendingKind;
 use super::server::{ClientId, Item, LinkId, Millis, NEVER, Output, Sentinel, Ticket};
 use crate::collections::{SortedMap, SortedSet};
-use crate::hash::serde_names;
 use crate::resp::Value;
 
 /// The progress of writes.
-#[serde_names("Disk blocked_at has_failed unsaved")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Disk {

@@ -2,10 +2,7 @@
 
 use alloc::string::String;
 
-use crate::hash::pinned;
-
 /// An event as a real sentinel publishes it. The name of its kind is the channel, and its message is the payload.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Event {
@@ -20,7 +17,6 @@ pub struct Event {
 }
 
 /// The log level of an event. Warnings run the master's notification script, and debug events are not published.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -42,7 +38,6 @@ macro_rules! kinds {
         /// # Payloads
         /// Unless stated otherwise, a payload is `<type> <name> <ip> <port>`, followed by `@ <master> <ip> <port>` for
         /// replicas and sentinels. Script events describe the script instead.
-        #[pinned]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
         #[non_exhaustive]

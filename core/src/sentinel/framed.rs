@@ -5,7 +5,6 @@ use core::ops::{Deref, DerefMut};
 
 use super::discovery::{self, Discovery};
 use super::{Error, LinkId, Millis, Output, Sentinel};
-use crate::hash::serde_names;
 use crate::resp::{Links, NotTaken};
 
 /// A [`Sentinel`] or [`Discovery`] with a RESP decoder for each open link. It dereferences to the machine.
@@ -29,7 +28,6 @@ use crate::resp::{Links, NotTaken};
 /// }
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
-#[serde_names("Framed machine links")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Framed<M> {

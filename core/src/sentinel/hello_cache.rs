@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::server::{Millis, Sentinel};
-use crate::hash::{Pinned, Text};
 
 /// The maximum size of a cached hello, in bytes.
 const MAX_PAYLOAD_LEN: usize = 256;
@@ -119,12 +118,5 @@ impl Eq for HelloCache {}
 impl fmt::Debug for HelloCache {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("HelloCache")
-    }
-}
-
-impl Pinned for HelloCache {
-    fn write(&self, text: &mut Text) {
-        // State hashes depend on this token.
-        text.token("Heard");
     }
 }

@@ -7,10 +7,8 @@ use core::ops::{BitOr, BitOrAssign};
 use super::address::Address;
 use super::config::MasterConfig;
 use super::server::{Millis, NEVER};
-use crate::hash::pinned;
 
 /// The kind of a monitored instance, according to the sentinel's configuration.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -35,7 +33,6 @@ impl InstanceKind {
 }
 
 /// The role that an instance reports in INFO.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -49,7 +46,6 @@ pub enum Role {
 }
 
 /// The status flags of an instance, such as `s_down` and `promoted`.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Flags(u16);
@@ -134,7 +130,6 @@ impl BitOrAssign for Flags {
 }
 
 /// The stage of a failover that this sentinel runs.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -172,10 +167,6 @@ impl FailoverState {
 }
 
 /// A master with its replicas, its other sentinels and its failover state.
-#[pinned(
-    "Group config master replicas sentinels config_epoch leader leader_epoch failover_state failover_epoch
-     failover_state_change failover_start failover_delay_told promoted answered"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Group {
@@ -195,9 +186,11 @@ pub(super) struct Group {
     pub(super) failover_state_change: Millis,
     pub(super) failover_start: Millis,
     /// The `failover_start` for which `Trace::FailoverHeldBack` was already emitted.
+    #[cfg_attr(feature = "serde", serde(rename = "failover_delay_told"))]
     pub(super) failover_delay_logged: Millis,
     pub(super) promoted: Option<usize>,
     /// Whether another sentinel's down report or vote is stored and has yet to expire.
+    #[cfg_attr(feature = "serde", serde(rename = "answered"))]
     pub(super) has_peer_replies: bool,
 }
 
@@ -223,10 +216,6 @@ impl Group {
 }
 
 /// A monitored process. It has a separate entry under each master that it belongs to.
-#[pinned(
-    "Instance serial live kind group name run_id address link flags down_after last_pub s_down_since o_down_since
-     reboot_since info_refresh info role_reported role_reported_time replica peer"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Instance {
@@ -274,10 +263,6 @@ impl Instance {
 }
 
 /// A replica's state, mostly as reported in its INFO.
-#[pinned(
-    "ReplicaState priority offset announced link_down_time link_up master_host master_port conf_change_time
-     reconf_sent_time"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct ReplicaState {
@@ -293,7 +278,6 @@ pub(super) struct ReplicaState {
 }
 
 /// The latest reports from another sentinel.
-#[pinned("PeerState last_hello last_down_reply leader leader_epoch")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct PeerState {

@@ -16,7 +16,7 @@ impl Sentinel {
     /// Reports the CPU time that the process has used, in microseconds. `INFO` has a `cpu` section only after this
     /// call.
     pub fn cpu_used(&mut self, user_us: u64, system_us: u64) {
-        **self.cpu_us = Some((user_us, system_us));
+        *self.cpu_us = Some((user_us, system_us));
     }
 
     /// Returns the reply to `INFO` (`sentinelInfoCommand`).

@@ -10,12 +10,10 @@ use super::hello::HELLO_CHANNEL;
 use super::instance::{Flags, InstanceKind};
 use super::server::{LinkId, Millis, NEVER, Output, Sentinel};
 use super::trace::Trace;
-use crate::hash::pinned;
 use crate::host::is_ip;
 use crate::resp::{Bytes, Value};
 
 /// The purpose of a connection to a monitored instance.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -27,10 +25,6 @@ pub enum LinkKind {
 }
 
 /// The connections to an instance (`instanceLink`). All entries for the same sentinel share one link across masters.
-#[pinned(
-    "Link users disconnected command pubsub pending pubsub_pending act_ping last_ping last_avail last_pong
-     command_since pubsub_since pubsub_activity last_reconnect resolving"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Link {
@@ -90,7 +84,6 @@ impl Link {
 }
 
 /// A command awaiting its reply.
-#[pinned("Pending kind owner serial")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Pending {
@@ -101,7 +94,6 @@ pub(super) struct Pending {
 }
 
 /// The handler for a reply.
-#[pinned("Ping, Info, Hello, Ask, Ignore")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum PendingKind {

@@ -11,7 +11,6 @@ use super::hello_cache::HelloCache;
 use super::instance::InstanceKind;
 use super::server::{ClientId, Millis, NEVER, Output, Sentinel};
 use crate::collections::{SortedMap, SortedSet};
-use crate::hash::serde_names;
 use crate::host::{canonical_ip, is_ip, same_host};
 
 /// The time after which an unanswered lookup counts as failed.
@@ -26,7 +25,6 @@ const MAX_WAITING_COMMANDS: usize = 256;
 type Command = Vec<Vec<u8>>;
 
 /// The lookups in flight.
-#[serde_names("Lookups started waiting")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Lookups {

@@ -12,7 +12,6 @@ use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::server::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
 use super::session::text;
-use crate::hash::pinned;
 
 /// The maximum number of queued and running scripts. Beyond it, the oldest queued script is dropped.
 const MAX_QUEUE: usize = 256;
@@ -22,7 +21,6 @@ const MAX_RUNNING: usize = 16;
 const MAX_TRIES: u32 = 10;
 
 /// The queued and running scripts, oldest first.
-#[pinned("Scripts queue next")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Scripts {
@@ -36,7 +34,6 @@ impl Scripts {
     }
 }
 
-#[pinned("Script argv tries start run killed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Script {

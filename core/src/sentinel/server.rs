@@ -18,9 +18,8 @@ use super::names::Lookups;
 use super::scripts::Scripts;
 use super::session::Session;
 use super::trace::Trace;
-use crate::added::{Added, Unhashed};
+use crate::added::Added;
 use crate::collections::{SortedMap, SortedSet};
-use crate::hash::{self, Pinned, Text, pinned, serde_names};
 use crate::random::Random;
 use crate::resp::{Bytes, Encoder, Protocol, Value};
 
@@ -43,7 +42,6 @@ pub type ScriptId = u64;
 pub(super) const NEVER: Millis = i64::MIN / 4;
 
 /// An action for the driver to carry out, or a notification for it.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -143,12 +141,6 @@ pub enum ScriptExit {
 }
 
 /// A Redis Sentinel as a state machine without I/O. See the [module](super) for the contract.
-#[pinned(
-    "Sentinel config current_epoch groups masters free_groups instances due order order_stale free_instances links
-     free_links open next_link next_serial tilt tilt_start previous_time random tick_period crash_after_election
-     crash_after_promotion scripts clients names heard outputs changes durable writing connections acl
-     lookups disk configured_masters missing_scripts cpu_us"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Sentinel {
@@ -186,6 +178,7 @@ pub struct Sentinel {
     /// The hostnames that have been looked up, with their IP addresses if resolved.
     pub(super) names: SortedMap<String, Option<String>>,
     #[cfg_attr(feature = "serde", serde(skip))]
+    #[cfg_attr(feature = "serde", serde(rename = "heard"))]
     pub(super) hello_cache: HelloCache,
     pub(super) outputs: VecDeque<Item>,
     /// The number of changes to durable state so far.
@@ -195,26 +188,25 @@ pub struct Sentinel {
     /// The value of `changes` that the write in flight covers.
     pub(super) writing: Option<u64>,
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) connections: Added<Unhashed<Connections>, 4>,
+    pub(super) connections: Added<Connections, 4>,
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) acl: Added<Acl, 4>,
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) lookups: Added<Unhashed<Lookups>, 4>,
+    pub(super) lookups: Added<Lookups, 4>,
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) disk: Added<Unhashed<Disk>, 4>,
+    pub(super) disk: Added<Disk, 4>,
     /// The names of [`Config::masters`].
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) configured_masters: Added<Unhashed<SortedSet<String>>, 4>,
+    pub(super) configured_masters: Added<SortedSet<String>, 4>,
     /// The script paths that the driver reported as missing. The next command must not set them.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) missing_scripts: Added<Vec<String>, 4>,
     /// User and system CPU time in microseconds, if the driver reports them.
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) cpu_us: Added<Unhashed<Option<(u64, u64)>>, 4>,
+    pub(super) cpu_us: Added<Option<(u64, u64)>, 4>,
 }
 
 /// An entry of the output queue.
-#[serde_names("Output, Barrier, Reply client value resp3")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum Item {
@@ -227,20 +219,6 @@ pub(super) enum Item {
         value: Value,
         resp3: bool,
     },
-}
-
-impl Pinned for Item {
-    fn write(&self, text: &mut Text) {
-        match self {
-            Self::Output(output) => text.tuple("Output", &[output]),
-            Self::Barrier(change) => text.tuple("Barrier", &[change]),
-            // Earlier releases queued replies as plain outputs, and the hash must not change.
-            Self::Reply { client, value, .. } => {
-                let (client, value) = (*client, value.clone());
-                text.tuple("Output", &[&Output::Reply { client, value }]);
-            }
-        }
-    }
 }
 
 impl Sentinel {
@@ -485,8 +463,9 @@ impl Sentinel {
     }
 
     /// Returns a hash of the sentinel's state. It is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     // ---- outputs

@@ -6,12 +6,10 @@ use alloc::vec::Vec;
 use super::events::{Event, Level};
 use super::server::{ClientId, Output, Sentinel};
 use crate::collections::SortedSet;
-use crate::hash::pinned;
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
 
 /// Per-client state, kept only once it differs from the default.
-#[pinned("Session resp3 authenticated channels patterns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Session {

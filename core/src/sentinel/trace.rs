@@ -4,11 +4,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Millis;
-use crate::hash::pinned;
 
 /// A diagnostic that explains one decision of a sentinel. Masters are identified by name, replicas by `host:port`, and
 /// sentinels by run ID. Times are in milliseconds.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -81,7 +79,6 @@ pub enum Trace {
 }
 
 /// The reason why an instance is subjectively down (`sentinelCheckSubjectivelyDown`). Times are in milliseconds.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[allow(missing_docs, reason = "the field names are self-explanatory")]
@@ -95,7 +92,6 @@ pub enum DownReason {
 }
 
 /// The reason why a replica is not eligible for promotion (`sentinelSelectSlave`). Times are in milliseconds.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[allow(missing_docs, reason = "the field names are self-explanatory")]
@@ -116,7 +112,6 @@ pub enum ReplicaRefusal {
 }
 
 /// The reason why reconfiguring a misconfigured replica is postponed.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum RepairDelay {
@@ -131,7 +126,6 @@ pub enum RepairDelay {
 }
 
 /// The reason why a hello message was ignored (`sentinelProcessHelloMessage`).
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum HelloRefusal {

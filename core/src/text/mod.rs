@@ -10,9 +10,6 @@
 mod glob;
 
 use alloc::borrow::Cow;
-use alloc::string::String;
-
-use crate::hash::{self, Unicode};
 
 pub use glob::glob;
 
@@ -23,20 +20,6 @@ pub fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     (1..)
         .zip(all)
         .filter_map(|(number, line)| Some((number, content(line)?)))
-}
-
-/// Returns `text` in double quotes, with unprintable characters escaped.
-///
-/// Unlike `{:?}`, the result is the same with every compiler and in every release, so it may be hashed or stored.
-///
-/// ```
-/// assert_eq!(quorate::text::quoted("é\n\u{7}"), r#""é\n\u{7}""#);
-/// ```
-pub fn quoted(text: &str) -> String {
-    let mut quoted = String::from('"');
-    hash::for_each_run(text, Unicode::V17, &mut |run| quoted.push_str(run));
-    quoted.push('"');
-    quoted
 }
 
 /// Returns a line without surrounding whitespace, a byte-order mark, or the `txt:` prefix of a RESP3 verbatim string.

@@ -5,8 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use quorate::text::quoted;
-
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Hasher(u64);
 
@@ -47,6 +45,15 @@ impl fmt::Write for Hasher {
 /// Writes an option as `Some(value)` or `None`. Run hashes must not depend on `Debug`, whose text may change.
 pub(crate) fn optional(value: Option<impl fmt::Display>) -> String {
     value.map_or_else(|| "None".into(), |value| format!("Some({value})"))
+}
+
+/// Writes a string in quotes, for run hashes. Unlike `Debug`, it does not depend on the compiler's Unicode tables.
+pub(crate) fn quoted(text: &str) -> String {
+    let escaped = text.chars().map(|character| match character {
+        '"' | '\\' | '\0'..='\x1f' | '\x7f'..='\u{9f}' => character.escape_debug().collect(),
+        _ => String::from(character),
+    });
+    format!("\"{}\"", String::from_iter(escaped))
 }
 
 /// Writes strings as `["a", "b"]`, for run hashes.

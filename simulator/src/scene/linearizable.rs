@@ -211,7 +211,7 @@ impl History {
         {
             let fate = match fate {
                 Fate::Pending => "Pending".into(),
-                Fate::Done(answer) => alloc::format!("Done({})", quorate::text::quoted(answer)),
+                Fate::Done(answer) => alloc::format!("Done({})", crate::base::hash::quoted(answer)),
                 Fate::Refused => "Refused".into(),
                 Fate::Unknown => "Unknown".into(),
             };

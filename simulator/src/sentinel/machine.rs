@@ -11,7 +11,6 @@ use quorate::sentinel::{
     Config as CoreConfig, Error as SentinelError, Event, EventKind, LinkId, MasterConfig, MasterStatus, Output,
     Sentinel, Status, Ticket, Timing,
 };
-use quorate::text::quoted;
 
 use super::config::SentinelConfig;
 use super::fault_free::FaultFree;
@@ -20,7 +19,7 @@ use super::{Fact, SENTINEL_PORT, group_name, group_named, node_of};
 use crate::base::config::Config;
 use crate::base::error::Error;
 use crate::base::event::What;
-use crate::base::hash::{optional, quoted_list};
+use crate::base::hash::{optional, quoted, quoted_list};
 use crate::base::message_kind::MessageKind;
 use crate::base::network::{Address, ConnectionIds, GUESTS};
 use crate::base::random::Random;

@@ -5,10 +5,8 @@ use alloc::vec::Vec;
 use super::error::BusError;
 use super::message::Message;
 use super::wire::{HEADER_LENGTH, LIGHT_LENGTH, check_start};
-use crate::hash::pinned;
 
 /// An incremental decoder for the bytes of one cluster bus connection.
-#[pinned("BusDecoder buffer start limit failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct BusDecoder {

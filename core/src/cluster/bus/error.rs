@@ -1,9 +1,6 @@
 //! Decoding errors.
 
-use crate::hash::pinned;
-
 /// An error in decoding a cluster bus message.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

@@ -4,8 +4,6 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use core::fmt;
 
-use crate::hash::{Pinned, Text};
-
 /// A cluster node ID: 40 hex digits. On the bus it can be any 40 bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId([u8; 40]);
@@ -65,12 +63,6 @@ impl fmt::Debug for NodeId {
     }
 }
 
-impl Pinned for NodeId {
-    fn write(&self, text: &mut Text) {
-        text.token(&self.text());
-    }
-}
-
 /// An IP address as NUL-terminated text in a 46-byte field. Bytes after the first NUL are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IpText([u8; 46]);
@@ -113,12 +105,6 @@ impl IpText {
 impl fmt::Debug for IpText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.text())
-    }
-}
-
-impl Pinned for IpText {
-    fn write(&self, text: &mut Text) {
-        text.string(&self.text());
     }
 }
 

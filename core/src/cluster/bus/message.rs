@@ -7,10 +7,8 @@ use core::fmt;
 
 use super::id::{IpText, NodeId};
 use super::slots::SlotSet;
-use crate::hash::{Pinned, Text, pinned};
 
 /// A message of the cluster bus.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Message {
@@ -21,7 +19,6 @@ pub struct Message {
 }
 
 /// The header of every cluster bus message: the sender's identity and state.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Header {
@@ -78,7 +75,6 @@ impl Header {
 }
 
 /// The type and content of a cluster bus message.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -227,7 +223,6 @@ impl MessageKind {
 }
 
 /// The content of a ping, pong or meet.
-#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Ping {
@@ -238,7 +233,6 @@ pub struct Ping {
 }
 
 /// A gossip entry: the sender's view of another node.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Gossip {
@@ -263,7 +257,6 @@ pub struct Gossip {
 }
 
 /// A ping extension: optional data that not every server version sends.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Extension {
@@ -358,7 +351,6 @@ impl Extension {
 }
 
 /// The flags of a cluster bus message (`mflags`): three bytes of bits.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MessageFlags(pub [u8; 3]);
@@ -431,9 +423,9 @@ impl NodeFlags {
     }
 }
 
-impl NodeFlags {
-    /// Writes the flags as `CLUSTER NODES` does. State hashes depend on each `write_str` here.
-    fn write_names(self, f: &mut dyn fmt::Write) -> fmt::Result {
+/// Writes the flags as `CLUSTER NODES` does.
+impl fmt::Display for NodeFlags {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = [
             (Self::MYSELF, "myself"),
             (Self::MASTER, "master"),
@@ -455,23 +447,8 @@ impl NodeFlags {
     }
 }
 
-impl fmt::Display for NodeFlags {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write_names(f)
-    }
-}
-
 impl fmt::Debug for NodeFlags {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{self}:{:x}", self.0)
-    }
-}
-
-impl Pinned for NodeFlags {
-    fn write(&self, text: &mut Text) {
-        // Appending a token cannot fail.
-        let _ = self.write_names(text);
-        text.token(":");
-        text.hex(self.0.into(), 0);
     }
 }

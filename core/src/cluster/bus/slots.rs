@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::cluster::SLOTS;
-use crate::hash::{Pinned, Text};
 
 const BYTES: usize = SLOTS as usize / 8;
 
@@ -134,21 +133,6 @@ impl fmt::Debug for SlotSet {
             }
         }
         f.write_str("}")
-    }
-}
-
-impl Pinned for SlotSet {
-    fn write(&self, text: &mut Text) {
-        text.token("{");
-        for (index, (first, last)) in self.ranges().into_iter().enumerate() {
-            text.token(if index == 0 { "" } else { ", " });
-            first.write(text);
-            if first != last {
-                text.token("-");
-                last.write(text);
-            }
-        }
-        text.token("}");
     }
 }
 

@@ -5,10 +5,8 @@ use alloc::string::String;
 use super::error::Error;
 use super::machine::Millis;
 use crate::cluster::bus::NodeId;
-use crate::hash::pinned;
 
 /// The server whose rules a node follows where Redis and Valkey differ.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -25,7 +23,6 @@ pub enum Profile {
 }
 
 /// The settings of a cluster [`Node`](super::Node). Names follow `redis.conf`, without the prefix `cluster-`.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Config {

@@ -4,10 +4,8 @@ use super::machine::{Millis, Node, ReplicationLink};
 use super::trace::{CannotFailOver, Trace};
 use crate::added::Added;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags};
-use crate::hash::pinned;
 
 /// This node's latest or scheduled election.
-#[pinned("Election time votes sent rank epoch reason shard_rank")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Election {

@@ -12,10 +12,8 @@ use super::error::Error;
 use super::machine::{Millis, Node};
 use super::peer::PeerIndex;
 use crate::cluster::bus::{Extension, NodeId};
-use crate::hash::pinned;
 
 /// A node's identifiers other than its node ID.
-#[pinned("Labels shard human_name")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Labels {

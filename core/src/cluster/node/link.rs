@@ -7,12 +7,10 @@ use super::machine::{LinkId, Millis, Node};
 use super::output::Output;
 use super::peer::PeerIndex;
 use crate::cluster::bus::{Body, BusDecoder, Message, MessageFlags, MessageKind, NodeFlags};
-use crate::hash::pinned;
 
 /// The maximum number of messages queued on a link that is still connecting. One more closes the link.
 const MAX_WAITING: usize = 1_024;
 
-#[pinned("Link peer inbound created up peer_ip own_ip decoder waiting")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Link {

@@ -15,7 +15,6 @@ use super::trace::Trace;
 use crate::cluster::bus::{Body, BusError, Message, MessageFlags, NodeFlags, NodeId, SlotSet};
 use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
 use crate::collections::SortedMap;
-use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::Value;
 
@@ -29,7 +28,6 @@ pub type LinkId = u64;
 pub type Ticket = u64;
 
 /// The state of a replica's replication link to its master. Ignored on a master.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -47,11 +45,6 @@ pub enum ReplicationLink {
 }
 
 /// A Redis Cluster node, as a state machine without IO. See the [module](super) for the contract.
-#[pinned(
-    "Node config random now peers free order me no_slots owners unclaimed migrating importing keys current_epoch
-     last_vote_epoch state size links next_link ticks suspects first_state_check among_minority forgotten election
-     manual offset replication replicating todo sent received outputs mark queued next_ticket waiting"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Node {
@@ -97,6 +90,7 @@ pub struct Node {
     pub(super) received: [u64; 11],
     outputs: VecDeque<Item>,
     /// The index in `outputs` of the current input's first output.
+    #[cfg_attr(feature = "serde", serde(rename = "mark"))]
     input_start: usize,
     /// Whether a write is queued and not polled yet: without fsync at index 0, with fsync at index 1.
     queued: [bool; 2],
@@ -105,7 +99,6 @@ pub struct Node {
 }
 
 /// Work deferred to the end of an input (`clusterBeforeSleep`).
-#[pinned("Todo manual_failover failover update_state save fsync")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Todo {
@@ -117,7 +110,6 @@ pub(super) struct Todo {
 }
 
 /// An entry of the output queue.
-#[pinned("Output, Persist fsync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[allow(
@@ -497,8 +489,9 @@ impl Node {
 
     /// Returns a hash of the node's whole state, the same on every platform and in every language. The cost is linear
     /// in the size of the state.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     // ---- before and after an input

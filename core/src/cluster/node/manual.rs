@@ -5,7 +5,6 @@ use super::output::Output;
 use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::{Body, MessageFlags, MessageKind, NodeFlags};
-use crate::hash::pinned;
 use crate::resp::Value;
 
 use super::command::{error, ok};
@@ -13,7 +12,6 @@ use super::command::{error, ok};
 /// The time limit of a manual failover (`CLUSTER_MF_TIMEOUT`). Clients are paused for at most twice as long.
 const TIMEOUT: Millis = 5_000;
 
-#[pinned("ManualFailover end replica offset can_start")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct ManualFailover {

@@ -6,10 +6,8 @@ use alloc::vec::Vec;
 use super::machine::{LinkId, Millis, Ticket};
 use super::trace::Trace;
 use crate::cluster::bus::{Message, NodeId, SlotSet};
-use crate::hash::pinned;
 
 /// The state of the cluster as one node sees it (`cluster_state`).
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -21,7 +19,6 @@ pub enum ClusterState {
 }
 
 /// An action that the driver must carry out for a cluster node, or an event that it may observe.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

@@ -9,16 +9,10 @@ use super::trace::Trace;
 use crate::added::Added;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::{Extension, NodeFlags, NodeId, SlotSet};
-use crate::hash::{Pinned, Text, pinned};
 
 /// An index into [`Node::peers`]. It stays valid until the peer is removed.
 pub(super) type PeerIndex = usize;
 
-#[pinned(
-    "Peer id created flags config_epoch slots slot_count replicas replica_of ping_sent pong_received data_received
-     fail_time voted_time orphaned_since offset ip port other_port bus_port hostname link inbound reports
-     reads_extensions labels"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Peer {
@@ -324,22 +318,5 @@ impl core::fmt::Debug for SlotTable {
             }
         }
         Ok(())
-    }
-}
-
-impl Pinned for SlotTable {
-    fn write(&self, text: &mut Text) {
-        let mut start = 0;
-        for range in self.0.chunk_by(|left, right| left == right) {
-            let end = start + range.len();
-            start.write(text);
-            text.token("-");
-            (end - 1).write(text);
-            text.token(":");
-            // Chunks are never empty.
-            range[0].write(text);
-            text.token(" ");
-            start = end;
-        }
     }
 }

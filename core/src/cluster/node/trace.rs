@@ -5,10 +5,8 @@ use alloc::string::String;
 use super::machine::Millis;
 use super::output::ClusterState;
 use crate::cluster::bus::NodeId;
-use crate::hash::pinned;
 
 /// A diagnostic event that explains what a cluster node did, or why it did not act.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -213,7 +211,6 @@ pub enum Trace {
 }
 
 /// The reason why a replica cannot replace its master at the moment (`clusterLogCantFailover`).
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -230,7 +227,6 @@ pub enum CannotFailOver {
 }
 
 /// The reason why a node refused to vote (`clusterSendFailoverAuthIfNeeded`).
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

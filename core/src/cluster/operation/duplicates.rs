@@ -13,7 +13,7 @@ use super::planner::Planner;
 use super::task::{Kind, Task};
 use crate::cluster::{key_slot, tag_for_slot};
 use crate::collections::SharedSort;
-use crate::hash::StateHasher;
+use crate::fnv::StateHasher;
 use crate::resp::{Bytes, Value};
 
 #[derive(Clone)]

@@ -11,7 +11,7 @@ use super::obstacle::{Obstacle, Wait};
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
 use crate::cluster::{Address, ClusterNode, SLOTS};
 use crate::collections::{SharedSort, SortedMap};
-use crate::hash::StateHasher;
+use crate::fnv::StateHasher;
 
 const MAX_TIMEOUT_MS: u64 = 3_000;
 

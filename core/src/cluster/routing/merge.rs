@@ -5,11 +5,9 @@ use core::fmt;
 
 use super::plan::{Plan, Scope};
 use crate::command::ResponsePolicy;
-use crate::hash::pinned;
 use crate::resp::Value;
 
 /// A failed part of a command that was split or sent to several nodes.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct PartFailure {
@@ -20,7 +18,6 @@ pub struct PartFailure {
 }
 
 /// The type of reply that a command's response policy requires from each part.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -41,7 +38,6 @@ impl fmt::Display for Expected {
 }
 
 /// The reason why the replies to a command's parts cannot be merged.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

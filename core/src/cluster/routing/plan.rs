@@ -11,11 +11,9 @@ use crate::command::by_name;
 use crate::command::{
     CommandInfo, CommandName, FindKeys, KeyPosition, KeysError, RequestPolicy, ResponsePolicy, known_keys,
 };
-use crate::hash::pinned;
 use crate::text::number;
 
 /// The reason why a command cannot be routed.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -58,7 +56,6 @@ impl PlanError {
 }
 
 /// The part of the cluster that a command addresses.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Scope {
@@ -75,7 +72,6 @@ pub enum Scope {
 }
 
 /// The part of a command that is sent to one node.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Part {
@@ -104,7 +100,6 @@ impl Part {
 }
 
 /// The routing plan of a command: its destinations, and the arguments for each.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Plan {

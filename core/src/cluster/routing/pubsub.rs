@@ -7,11 +7,9 @@ use crate::cluster::address::Address;
 use crate::cluster::key_slot;
 use crate::cluster::map::SlotMap;
 use crate::collections::{SortedMap, SortedSet};
-use crate::hash::{self, pinned};
 use crate::resp::Value;
 
 /// An output of [`ShardSubscriptions`]. Carry out the outputs in order.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -52,23 +50,23 @@ pub enum SubscriptionOutput {
     },
 }
 
-#[pinned("Wanted, Asked, Confirmed")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum ChannelState {
     /// No `SSUBSCRIBE` was sent yet.
     Wanted,
     /// `SSUBSCRIBE` was sent, and is not confirmed yet.
+    #[cfg_attr(feature = "serde", serde(rename = "Asked"))]
     Requested,
     /// The node confirmed the subscription.
     Confirmed,
 }
 
-#[pinned("Channel node standing")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Channel {
     node: Option<Address>,
+    #[cfg_attr(feature = "serde", serde(rename = "standing"))]
     state: ChannelState,
 }
 
@@ -94,13 +92,13 @@ struct Channel {
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Unsubscribe { node, .. }) if node == a));
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Subscribe { node, .. }) if node == b));
 /// ```
-#[pinned("ShardSubscriptions map channels leaving outputs")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct ShardSubscriptions {
     map: SlotMap,
     channels: SortedMap<Vec<u8>, Channel>,
     /// The `SUNSUBSCRIBE`s that await a reply, by node and channel.
+    #[cfg_attr(feature = "serde", serde(rename = "leaving"))]
     unsubscribing: SortedSet<(Address, Vec<u8>)>,
     outputs: VecDeque<SubscriptionOutput>,
 }
@@ -220,8 +218,9 @@ impl ShardSubscriptions {
     }
 
     /// Returns a hash of the whole state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     /// Resets a node's subscriptions, or only the one to `only`. They wait for the next map.

@@ -6,12 +6,10 @@ use alloc::vec::Vec;
 use crate::added::Added;
 use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
 use crate::collections::SortedMap;
-use crate::hash::pinned;
 use crate::random::Random;
 
 /// The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and each
 /// connection to a replica must send `READONLY` once.
-#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -37,7 +35,6 @@ pub enum ReadPolicy {
 }
 
 /// Chooses nodes for reads according to a policy. It is deterministic: the same seed and calls give the same choices.
-#[pinned("ReadRouter policy random turns latencies first_turn")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct ReadRouter {

@@ -2,15 +2,12 @@
 
 use alloc::string::ToString;
 
-use crate::hash::pinned;
-
 /// An error that a request failed with. The state is unchanged, unless the [`class`](Self::class) is
 /// [`ErrorClass::Transient`]: then the server may have applied the request anyway. The texts are the ones that etcd's
 /// clients match on (`api/v3rpc/rpctypes/error.go`).
 ///
 /// A [`Store`](crate::revision::Store) returns only the variants before [`Server`](Self::Server). The others come from
 /// servers.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

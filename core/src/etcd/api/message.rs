@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 #[cfg(feature = "serde")]
 use super::json;
-use crate::hash::pinned;
 
 /// Defines messages. Every field has a default, and may be omitted in JSON. Deserialization accepts both the protobuf
 /// field name and its JSON name, which is given after `as`.
@@ -15,7 +14,6 @@ macro_rules! messages {
         $($(#[$field_doc:meta])+ pub $field:ident: $type:ty $(= $rename:literal)? $(as $json_name:literal)?,)*
     })+) => {$(
         $(#[$doc])+
-        #[pinned]
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(default), fields_in(json::Nullable))]
         pub struct $name {
@@ -59,7 +57,6 @@ macro_rules! enums {
         $($(#[$variant_doc:meta])+ $variant:ident = $text:literal,)+
     })+) => {$(
         $(#[$doc])+
-        #[pinned]
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
         pub enum $name {
             #[default]
@@ -491,7 +488,6 @@ enums! {
 }
 
 /// The header of every response. It identifies the responding member and its revision.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -510,7 +506,6 @@ pub struct ResponseHeader {
 }
 
 /// An operation in a transaction.
-#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "fields::RequestOp", into = "fields::RequestOp"))]
@@ -529,7 +524,6 @@ pub enum RequestOp {
 }
 
 /// The response to an operation in a transaction.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(from = "fields::ResponseOp", into = "fields::ResponseOp"))]

@@ -9,7 +9,6 @@ use super::message::{
 };
 use super::range::{End, prefix_end};
 use super::request::{Request, Response};
-use crate::hash::serde_names;
 
 /// A key prefix that is added to all keys in requests and removed from all keys in responses. An open-ended range stops
 /// at the end of the namespace.
@@ -29,7 +28,6 @@ use crate::hash::serde_names;
 /// assert_eq!((found.count, &*found.kvs[0].key), (1, &b"a"[..]));
 /// # Ok::<(), quorate::revision::Error>(())
 /// ```
-#[serde_names("Namespace prefix")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Namespace {

@@ -10,12 +10,10 @@ use super::message::{
     LeaseLeasesResponse, LeaseRevokeRequest, LeaseRevokeResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse,
     PutRequest, PutResponse, RangeRequest, RangeResponse, TxnRequest, TxnResponse,
 };
-use crate::hash::pinned;
 
 macro_rules! requests {
     ($($(#[$doc:meta])+ $name:ident($request:ty) -> $response:ty = $path:literal $(| $also:literal)*;)+) => {
         /// Any key-value, lease or hash request of etcd's API.
-        #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
         #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -23,7 +21,6 @@ macro_rules! requests {
         pub enum Request { $($(#[$doc])+ $name($request),)+ }
 
         /// The response to a [`Request`]. Its variant has the same name as the request's.
-        #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
         #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

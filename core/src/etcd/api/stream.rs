@@ -6,13 +6,11 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::message::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use super::request::{Request, Response};
-use crate::hash::pinned;
 
 /// The ID of a watch stream, usually one per client connection. The caller chooses it.
 pub type StreamId = u64;
 
 /// A message from a client on a stream. The first message opens the stream.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ask {
@@ -42,7 +40,6 @@ pub enum Ask {
 }
 
 /// A message to a client on a stream.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Reply {

@@ -6,13 +6,11 @@ use alloc::vec::Vec;
 
 use crate::etcd::api::range::contains;
 use crate::etcd::api::{RangeRequest, RangeResponse, Request, RequestOp};
-use crate::hash::pinned;
 
 /// The maximum number of cached responses, and the maximum size of each in bytes.
 const MAX_ENTRIES: usize = 1_024;
 const MAX_ENTRY_BYTES: usize = 64 << 10;
 
-#[pinned("Cache entries written")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Cache {
     /// The entries, newest first.
@@ -21,7 +19,6 @@ pub(super) struct Cache {
     written: i64,
 }
 
-#[pinned("Entry token request response until")]
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) token: String,

@@ -10,12 +10,10 @@ use crate::etcd::api::{
     Ask, Error, ErrorClass, RangeRequest, Reply, Request, RequestOp, Response, SortOrder, SortTarget, StreamId,
     TxnRequest, retry,
 };
-use crate::hash::pinned;
 
 /// The idle timeout of a shared keep-alive stream, in milliseconds.
 const IDLE_MS: u64 = 60_000;
 
-#[pinned("Calls waiting keeping")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
     /// The pending calls on each upstream stream, oldest first.
@@ -24,7 +22,6 @@ pub(super) struct Calls {
     keep_alive_streams: SortedMap<String, StreamId>,
 }
 
-#[pinned("Call client ask tries since")]
 #[derive(Clone, Debug)]
 struct Call {
     client: StreamId,

@@ -7,17 +7,14 @@ use alloc::vec::Vec;
 
 use super::Proxy;
 use super::watchers::WatchKey;
-use crate::added::Unhashed;
 use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
-use crate::hash::pinned;
 
 /// The number of events that a feed keeps for watches that join late.
 const WINDOW: usize = 1_000;
 /// The delay in milliseconds before a feed tries the next member, per consecutive failure.
 const RETRY_MS: u64 = 100;
 
-#[pinned("Feeds all of")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Feeds {
     pub(super) all: SortedMap<u64, Feed>,
@@ -34,7 +31,6 @@ impl Feeds {
 }
 
 /// The auth token and key range that watches must have in common to share a feed.
-#[pinned("Subject token key range_end")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subject {
     pub(super) token: String,
@@ -42,7 +38,6 @@ pub(super) struct Subject {
     pub(super) range_end: Vec<u8>,
 }
 
-#[pinned("Down, Opening, Live, Asked")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     Down,
@@ -52,7 +47,6 @@ enum Phase {
     Probing,
 }
 
-#[pinned("Feed subject stream phase watchers window from next created reached claim opened_at failures stalls")]
 #[derive(Clone, Debug)]
 pub(super) struct Feed {
     subject: Subject,
@@ -74,7 +68,7 @@ pub(super) struct Feed {
     opened_at: i64,
     failures: u32,
     /// The number of streams in a row that were lost with nothing but a confirmation, although the feed was behind.
-    stalls: Unhashed<u32>,
+    stalls: u32,
 }
 
 impl Feed {
@@ -178,7 +172,7 @@ impl Proxy {
             unconfirmed_progress: None,
             opened_at: start,
             failures: 0,
-            stalls: Unhashed::default(),
+            stalls: Default::default(),
         };
         self.feeds.all.insert(id, feed);
         self.feeds.by_subject.entry(subject.clone()).or_default().insert(id);
@@ -273,7 +267,7 @@ impl Proxy {
         feed.phase = Phase::Live;
         feed.failures = 0;
         if !response.created {
-            *feed.stalls = 0;
+            feed.stalls = 0;
         }
         let (stream, watchers) = (feed.stream, feed.watchers.clone());
         self.set_timeout(stream, self.config.timeout_ms);
@@ -345,8 +339,8 @@ impl Proxy {
         };
         feed.phase = Phase::Down;
         feed.failures += 1;
-        *feed.stalls += u32::from(feed.next <= feed.reached);
-        let stalls = *feed.stalls;
+        feed.stalls += u32::from(feed.next <= feed.reached);
+        let stalls = feed.stalls;
         let (lost, failures, token) = (feed.stream, feed.failures, feed.subject.token.clone());
         self.fail_over(lost);
         if failures.max(stalls) > self.config.members.saturating_mul(2) {

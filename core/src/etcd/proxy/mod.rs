@@ -44,10 +44,8 @@ use alloc::vec::Vec;
 
 use super::api::{Ask, Reply, ResponseHeader, StreamId};
 use crate::collections::{SortedMap, SortedSet};
-use crate::hash::pinned;
 
 /// Settings of a [`Proxy`].
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Config {
@@ -72,7 +70,6 @@ impl Config {
 }
 
 /// An action that a [`Proxy`] asks its driver to perform. Handle outputs in order.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
     /// Send a message to a member. Open watch streams with the metadata [`HAS_LEADER`](super::recipes::HAS_LEADER).
@@ -96,7 +93,6 @@ pub enum Output {
 }
 
 /// An etcd proxy with failover, shared watches and a read cache. See the [module](self) for the contract.
-#[pinned("Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs")]
 #[derive(Clone, Debug)]
 pub struct Proxy {
     config: Config,
@@ -120,7 +116,6 @@ pub struct Proxy {
 }
 
 /// A stream to a member.
-#[pinned("Upstream member token deadline feed")]
 #[derive(Clone, Debug)]
 struct Upstream {
     member: u32,
@@ -219,11 +214,6 @@ impl Proxy {
     /// Returns the index of the member that currently gets new requests.
     pub fn member(&self) -> u32 {
         self.member
-    }
-
-    /// Returns a hash of the state, which is the same on every platform.
-    pub fn state_hash(&self) -> u64 {
-        crate::hash::of_text(self)
     }
 
     /// Returns the latest time, and the timeout.

@@ -6,13 +6,11 @@ use super::feeds::Subject;
 use super::watchers::WatchKey;
 use crate::collections::SortedMap;
 use crate::etcd::api::{Event, ResponseHeader, StreamId};
-use crate::hash::pinned;
 
 /// The bytes of events that a paused client still gets. Most pauses last one round trip, and should not cost a new
 /// watch at a member.
 const MAX_SENT: usize = 16 << 20;
 
-#[pinned("Pause sent detached")]
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Pause {
     /// The bytes of events sent since the pause began.

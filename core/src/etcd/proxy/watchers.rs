@@ -11,12 +11,10 @@ use crate::etcd::api::{
     Event, EventType, Reply, ResponseHeader, StreamId, WatchCreateRequest, WatchFilter, WatchResponse,
 };
 use crate::etcd::store::watch::delivery::split_into_fragments;
-use crate::hash::pinned;
 
 /// A client's stream ID, and the ID of a watch on that stream.
 pub(super) type WatchKey = (StreamId, i64);
 
-#[pinned("Client watchers next_id queue unconfirmed asks_progress pause")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Client {
     watchers: SortedMap<i64, Watcher>,
@@ -28,7 +26,6 @@ pub(super) struct Client {
     pub(super) pause: Added<Option<Pause>>,
 }
 
-#[pinned("Watcher request feed next progress")]
 #[derive(Clone, Debug)]
 pub(super) struct Watcher {
     request: WatchCreateRequest,

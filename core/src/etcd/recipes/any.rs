@@ -10,7 +10,6 @@ use super::stm::Stm;
 use super::tracker::WatchTracker;
 use super::worker::Worker;
 use crate::etcd::api::{Request, Response, WatchResponse};
-use crate::hash::{Unicode, of_text_in};
 
 /// Any client recipe, with the driver methods that all recipes share.
 #[derive(Clone, Debug)]
@@ -195,21 +194,9 @@ impl Client {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        self.state_hash_in(Unicode::V17)
-    }
-
-    pub(crate) fn state_hash_in(&self, unicode: Unicode) -> u64 {
-        match self {
-            Self::Session(client) => of_text_in(client, unicode),
-            Self::Mutex(client) => of_text_in(client, unicode),
-            Self::Election(client) => of_text_in(client, unicode),
-            Self::Observer(client) => of_text_in(client, unicode),
-            Self::Stm(client) => of_text_in(client, unicode),
-            Self::WatchTracker(client) => of_text_in(client, unicode),
-            Self::WatchCache(client) => client.state_hash_in(unicode),
-            Self::Worker(client) => of_text_in(client, unicode),
-        }
+        each!(self, client => client.state_hash())
     }
 }
 

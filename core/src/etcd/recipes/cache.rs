@@ -6,7 +6,6 @@ use super::tracker::{TrackerConfig, WatchTracker};
 use crate::added::Added;
 use crate::etcd::api::{Request, Response, StreamId, WatchCreateRequest, WatchResponse};
 use crate::etcd::store::{Config, Output as News, Store};
-use crate::hash::{StateHasher, Unicode, of_text_in, pinned, serde_names};
 
 /// Settings of a [`WatchCache`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +36,6 @@ const MAX_IDLE_MS: u64 = 1_000;
 /// Drive it like a [`WatchTracker`]. Reported changes are already in the copy. It sends a progress request after each
 /// idle second, or sooner if [`TrackerConfig::progress_ms`] is lower, so reads are only about that stale even while its
 /// keys do not change.
-#[serde_names("WatchCache window tracker store refresh")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct WatchCache {
@@ -52,7 +50,6 @@ pub struct WatchCache {
 const REFRESH_POLL_MS: u64 = 100;
 
 /// The state of a request to catch up with etcd's current revision.
-#[pinned("Refresh caller wanted output")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Refresh {
@@ -244,17 +241,8 @@ impl WatchCache {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        self.state_hash_in(Unicode::V17)
-    }
-
-    pub(super) fn state_hash_in(&self, unicode: Unicode) -> u64 {
-        let mut hash = StateHasher::new();
-        hash.u64(of_text_in(&self.tracker, unicode));
-        hash.u64(self.store.state_hash());
-        if let Some(refresh) = &*self.refresh {
-            hash.u64(of_text_in(refresh, unicode));
-        }
-        hash.finish()
+        crate::saved::hash(self)
     }
 }

@@ -2,10 +2,8 @@
 
 use crate::added::Added;
 use crate::etcd::api::{Error, ErrorClass, Request, Response};
-use crate::hash::pinned;
 
 /// A request for the driver to send to etcd.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Call {
@@ -33,14 +31,16 @@ const MIN_BACKOFF_MS: u64 = 50;
 const MAX_BACKOFF_MS: u64 = 2_000;
 
 /// A machine's pending request and its retry timer.
-#[pinned("Caller last pending again_at wait needs_token")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Caller {
     /// The ID of the last call. IDs advance by 2, so that two callers in one machine can use the odd and the even IDs.
+    #[cfg_attr(feature = "serde", serde(rename = "last"))]
     last_id: u64,
     pending: Option<Request>,
+    #[cfg_attr(feature = "serde", serde(rename = "again_at"))]
     retry_at: Option<u64>,
+    #[cfg_attr(feature = "serde", serde(rename = "wait"))]
     backoff_ms: u64,
     /// Whether the last response rejected the auth token.
     #[cfg_attr(feature = "serde", serde(default))]

@@ -14,14 +14,13 @@ use crate::etcd::api::{
     Compare, Error, Event, EventType, KeyValue, RangeRequest, Request, Response, SortOrder, SortTarget,
     WatchCreateRequest, WatchResponse, prefix_end,
 };
-use crate::hash::{self, pinned};
 
 /// A candidate in a named leader election. It is driven like a [`Mutex`](super::Mutex).
-#[pinned("Election name place caller outputs")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Election {
     name: Vec<u8>,
+    #[cfg_attr(feature = "serde", serde(rename = "place"))]
     pub(super) entry: QueueEntry,
     /// The caller for proclamations.
     caller: Caller,
@@ -199,23 +198,25 @@ impl Election {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 }
 
 /// A client that follows the leader of an election without being a candidate.
-#[pinned("Observer prefix leader known caller outputs silence failed")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Observer {
     prefix: Vec<u8>,
     leader: Option<KeyValue>,
     /// Whether a leader, or the absence of one, has been reported yet.
+    #[cfg_attr(feature = "serde", serde(rename = "known"))]
     has_reported: bool,
     caller: Caller,
     outputs: VecDeque<Output>,
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "silence"))]
     watchdog: Added<Watchdog>,
     /// Whether the observer stopped after a permanent error.
     #[cfg_attr(feature = "serde", serde(default))]
@@ -358,7 +359,8 @@ impl Observer {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 }

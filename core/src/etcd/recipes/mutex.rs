@@ -5,7 +5,6 @@ use super::output::Output;
 use super::queue::{QueueEntry, ReadHead, Step};
 use super::session::Session;
 use crate::etcd::api::{Compare, Request, Response, WatchResponse};
-use crate::hash::{self, pinned, serde_names};
 
 /// A named distributed lock. It is held through a lease, which must be kept alive.
 ///
@@ -33,10 +32,10 @@ use crate::hash::{self, pinned, serde_names};
 ///
 /// Several locks can share a lease. Create each with the lease ID once the session has emitted [`Output::Started`], and
 /// call [`session_ended`](Self::session_ended) on each when the session ends.
-#[pinned("Mutex place")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Mutex {
+    #[cfg_attr(feature = "serde", serde(rename = "place"))]
     pub(super) entry: QueueEntry,
 }
 
@@ -156,14 +155,14 @@ impl Mutex {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 }
 
 /// The fencing check for a lock-protected resource outside etcd. It remembers the highest token, and rejects lower
 /// ones.
-#[serde_names("Fence greatest")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Fence {

@@ -6,11 +6,9 @@ use alloc::vec::Vec;
 use super::call::Call;
 use crate::etcd::api::message::LeaderKey;
 use crate::etcd::api::{Error, Event, KeyValue, WatchCreateRequest};
-use crate::hash::pinned;
 
 /// An action or an event from a client recipe. The first four variants are IO for the driver, and are common to all
 /// recipes. The others are events of specific recipes.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -114,7 +112,6 @@ pub enum Output {
 }
 
 /// The reason that a session ended.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -128,7 +125,6 @@ pub enum EndReason {
 }
 
 /// The reason that a watch tracker lists all its keys.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -145,7 +141,6 @@ pub enum RelistReason {
 }
 
 /// The reason that a client recipe failed.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

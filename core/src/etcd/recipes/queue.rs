@@ -19,13 +19,11 @@ use crate::etcd::api::{
     Response, ResponseOp, SortOrder, SortTarget, TxnRequest, TxnResponse, WatchCreateRequest, WatchFilter,
     WatchResponse, prefix_end,
 };
-use crate::hash::pinned;
 
 /// The lowest call ID of an entry that owns a session. The session's calls have lower IDs.
 const FIRST_CALL_ID: u64 = 1 << 48;
 
 /// An output of a queue entry.
-#[pinned("Call, Watch, EndWatch, First token revision, Left, Failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum Step {
@@ -42,7 +40,6 @@ pub(super) enum Step {
 }
 
 /// Whether the request that creates the key also reads the head of the queue. Locks do this; elections do not.
-#[pinned("Yes, No")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum ReadHead {
@@ -50,7 +47,6 @@ pub(super) enum ReadHead {
     No,
 }
 
-#[pinned("Out, Joining, Saying, Looking, Waiting, Confirming, First, Leaving, Finding")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
@@ -59,8 +55,10 @@ enum Phase {
     /// Creating the key.
     Joining,
     /// Updating the value of a key that already existed.
+    #[cfg_attr(feature = "serde", serde(rename = "Saying"))]
     UpdatingValue,
     /// Reading the predecessor.
+    #[cfg_attr(feature = "serde", serde(rename = "Looking"))]
     ReadingPredecessor,
     /// Waiting for the predecessor to be deleted.
     Waiting,
@@ -71,11 +69,11 @@ enum Phase {
     Leaving,
     /// Reading the create revision of the key to delete, which an earlier run or a request of unknown outcome may have
     /// created.
+    #[cfg_attr(feature = "serde", serde(rename = "Finding"))]
     FindingOwnKey,
 }
 
 /// The action to take once the request in flight completes.
-#[pinned("Nothing, Leave, Join")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Next {
@@ -95,17 +93,15 @@ pub(super) enum ValueUpdate {
     Gone,
 }
 
-#[pinned(
-    "Place prefix key lease value confirm phase token revision impatient caller steps next failure changed silence
-     session"
-)]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", serde(rename = "Place"))]
 pub(super) struct QueueEntry {
     prefix: Vec<u8>,
     pub(super) key: Vec<u8>,
     pub(super) lease: i64,
     value: Vec<u8>,
+    #[cfg_attr(feature = "serde", serde(rename = "confirm"))]
     read_head: ReadHead,
     phase: Phase,
     /// The key's create revision: its position in the queue, and the fencing token.
@@ -113,6 +109,7 @@ pub(super) struct QueueEntry {
     /// The revision to report when the entry becomes first.
     revision: i64,
     /// Whether to leave the queue instead of waiting, as `try_lock` does.
+    #[cfg_attr(feature = "serde", serde(rename = "impatient"))]
     no_wait: bool,
     caller: Caller,
     steps: VecDeque<Step>,
@@ -125,6 +122,7 @@ pub(super) struct QueueEntry {
     #[cfg_attr(feature = "serde", serde(default))]
     changed: Added<i64>,
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "silence"))]
     watchdog: Added<Watchdog>,
     /// The session that the entry owns, if any.
     #[cfg_attr(feature = "serde", serde(default))]

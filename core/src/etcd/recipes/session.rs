@@ -7,10 +7,8 @@ use super::output::{EndReason, Output};
 use crate::added::Added;
 use crate::etcd::api::defaults::DEFAULT_TTL_S;
 use crate::etcd::api::{Error, LeaseGrantRequest, LeaseKeepAliveRequest, LeaseRevokeRequest, Request, Response};
-use crate::hash::{self, pinned};
 
 /// Settings of a [`Session`].
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct SessionConfig {
@@ -34,7 +32,6 @@ impl Default for SessionConfig {
     }
 }
 
-#[pinned("New, Granting, Alive, Revoking, Over")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
@@ -42,12 +39,12 @@ enum Phase {
     Granting,
     Alive,
     Revoking,
+    #[cfg_attr(feature = "serde", serde(rename = "Over"))]
     Ended,
 }
 
 /// A lease that is kept alive, with three keep-alives per TTL. It emits [`Output::Started`] when it has the lease, and
 /// finishes with [`Output::Ended`], or with [`Output::Failed`] if the server rejects it.
-#[pinned("Session config phase lease ttl_ms asked heard caller outputs untimed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Session {
@@ -56,13 +53,16 @@ pub struct Session {
     lease: i64,
     ttl_ms: u64,
     /// The time at which the latest request was sent.
+    #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     sent_at: u64,
     /// The send time of the last acknowledged request. The lease lasts at least one TTL from then.
+    #[cfg_attr(feature = "serde", serde(rename = "heard"))]
     renewed_at: u64,
     caller: Caller,
     outputs: VecDeque<Output>,
     /// Whether the send time of the request in flight is unknown.
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "untimed"))]
     sent_at_unknown: Added<bool>,
 }
 
@@ -275,7 +275,8 @@ impl Session {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 }

@@ -1,9 +1,6 @@
 //! Snowflake IDs: a timestamp, a worker number and a sequence number, generated without coordination.
 
-use crate::hash::pinned;
-
 /// The policy for when the clock is behind the timestamp of the last ID.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(
     feature = "serde",
@@ -22,7 +19,6 @@ pub enum WhenBehind {
 }
 
 /// Settings of a [`Snowflake`]. All generators of one kind of ID must use the same epoch and bit widths.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 #[non_exhaustive]
@@ -102,7 +98,6 @@ impl IdError {
 /// assert_eq!(ids.next_id(1_799_999_999_995), Err(IdError::Wait(5)));
 /// # Ok::<(), IdError>(())
 /// ```
-#[pinned("Snowflake config worker last_ms sequence clock_ms")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Snowflake {

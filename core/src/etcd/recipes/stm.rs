@@ -13,10 +13,8 @@ use crate::etcd::api::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, Error, ErrorClass, KeyValue, PutRequest, RangeRequest,
     Request, RequestOp, Response, ResponseOp, TxnRequest,
 };
-use crate::hash::{self, pinned};
 
 /// The isolation level of an STM transaction.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -69,20 +67,22 @@ pub enum Read {
 /// }
 /// assert_eq!(store.revision(), 2);
 /// ```
-#[pinned("Stm isolation reads fetched fetched_at revision writes asked committing caller outputs ranges")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Stm {
     isolation: Isolation,
     reads: SortedMap<Vec<u8>, Option<KeyValue>>,
     /// The values that a failed commit prefetched for the next attempt.
+    #[cfg_attr(feature = "serde", serde(rename = "fetched"))]
     prefetched: SortedMap<Vec<u8>, Option<KeyValue>>,
+    #[cfg_attr(feature = "serde", serde(rename = "fetched_at"))]
     prefetched_at: i64,
     /// The revision of the first read; 0 before it.
     revision: i64,
     /// The buffered writes: a value with its lease, or `None` for a deletion.
     writes: SortedMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
     /// The key being fetched.
+    #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     pending_key: Option<Vec<u8>>,
     committing: bool,
     caller: Caller,
@@ -363,7 +363,8 @@ impl Stm {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 }

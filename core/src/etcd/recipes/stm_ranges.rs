@@ -5,18 +5,17 @@ use alloc::vec::Vec;
 use crate::collections::SortedMap;
 use crate::etcd::api::range::{End, contains};
 use crate::etcd::api::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, RequestOp};
-use crate::hash::pinned;
 
 /// A `key` and a `range_end`, as in requests.
 pub(super) type Range = (Vec<u8>, Vec<u8>);
 
-#[pinned("Ranges read deleted asked")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Ranges {
     /// The ranges read, each with the revision that it was read at.
     pub(super) read: Vec<(Range, i64)>,
     pub(super) deleted: Vec<Range>,
+    #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     pub(super) pending: Option<Range>,
 }
 

@@ -16,10 +16,8 @@ use crate::etcd::api::{
     Error, ErrorClass, Event, EventType, KeyValue, RangeRequest, RangeResponse, Request, Response, ResponseHeader,
     WatchCreateRequest, WatchResponse,
 };
-use crate::hash::{self, pinned};
 
 /// Settings of a [`WatchTracker`].
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct TrackerConfig {
@@ -49,7 +47,6 @@ impl Default for TrackerConfig {
     }
 }
 
-#[pinned("Listing, Opening, Live, Checking, Down, Over")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
@@ -61,15 +58,12 @@ enum Phase {
     Checking,
     /// Disconnected. Holds the time of the next attempt.
     Down(u64),
+    #[cfg_attr(feature = "serde", serde(rename = "Over"))]
     Failed,
 }
 
 /// A watch that resumes after reconnects without missing or repeating events. It remembers each key's mod revision, so
 /// that it can report a diff after a compaction.
-#[pinned(
-    "WatchTracker config phase next cluster known fragments heard as_of asked wait caller outputs claimed doubted
-     quiet_from owed was_silent"
-)]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct WatchTracker {
@@ -82,29 +76,36 @@ pub struct WatchTracker {
     known: SortedMap<Arc<[u8]>, i64>,
     /// The events of a fragmented response that is still incomplete.
     fragments: Vec<Event>,
+    #[cfg_attr(feature = "serde", serde(rename = "heard"))]
     last_activity: u64,
     /// The time at which the reported state was last known to be current.
     as_of: u64,
     /// The send time of the pending progress request, if any.
+    #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     progress_requested_at: Option<u64>,
     /// The backoff before the last attempt, in milliseconds.
+    #[cfg_attr(feature = "serde", serde(rename = "wait"))]
     backoff_ms: u64,
     caller: Caller,
     outputs: VecDeque<Output>,
     /// The revision of a progress notification that is not confirmed yet; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "claimed"))]
     unconfirmed: Added<i64>,
     /// Whether the pending progress request is the second one, sent to confirm the first.
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "doubted"))]
     is_confirming: Added<bool>,
     /// The first revision skipped only because of the last progress notification; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
     quiet_from: Added<i64>,
     /// A cluster revision that the watch has not reached yet, and the time since which it is overdue; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "owed"))]
     lag: Added<(i64, u64)>,
     /// Whether the last watch was closed because it timed out.
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "was_silent"))]
     timed_out: Added<bool>,
 }
 
@@ -679,8 +680,9 @@ impl WatchTracker {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 }
 

@@ -1,8 +1,6 @@
 //! The idle timeout of a watch. A partitioned member keeps its watches open, and a dropped connection may go unnoticed,
 //! so a waiting client falls back to a read after a while.
 
-use crate::hash::{Pinned, Text, serde_names};
-
 /// The default idle timeout in milliseconds, after which a waiting client reads the state itself.
 const DEFAULT_TIMEOUT_MS: u64 = 30_000;
 /// The first backoff in milliseconds when a watch fails repeatedly. It doubles with each failure.
@@ -10,25 +8,19 @@ const MIN_BACKOFF_MS: u64 = 50;
 const MAX_BACKOFF_MS: u64 = 5_000;
 
 /// The timer after which a client that waits on a watch reads the state again.
-#[serde_names("Silence patience_ms now look_at wait")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", serde(rename = "Silence"))]
 pub(super) struct Watchdog {
+    #[cfg_attr(feature = "serde", serde(rename = "patience_ms"))]
     timeout_ms: Option<u64>,
     /// The latest known time, for inputs that carry none.
     now: u64,
+    #[cfg_attr(feature = "serde", serde(rename = "look_at"))]
     deadline: u64,
     /// The backoff after the last failure; 0 while watches can be created.
+    #[cfg_attr(feature = "serde", serde(rename = "wait"))]
     backoff_ms: u64,
-}
-
-/// Omitted from state hashes: the timer is not protocol state, and the hashes of stored runs do not include it.
-impl Pinned for Watchdog {
-    fn write(&self, _: &mut Text) {}
-
-    fn is_omitted(&self) -> bool {
-        true
-    }
 }
 
 impl Watchdog {

@@ -17,17 +17,16 @@ use crate::etcd::api::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, Request, RequestOp,
     Response, ResponseOp, TxnRequest, TxnResponse, prefix_end,
 };
-use crate::hash::pinned;
 
 /// The suggested retry delay in milliseconds while timestamps are being reserved.
 const ROUND_TRIP_MS: u64 = 10;
 
-#[pinned("Idle, Looking, Claiming, Claimed, Held, Leaving")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
     Idle,
     /// Waiting for the lease, or for the list of taken numbers.
+    #[cfg_attr(feature = "serde", serde(rename = "Looking"))]
     Listing,
     Claiming(u32),
     /// Holding the number, with no timestamps reserved yet.
@@ -55,7 +54,6 @@ enum Phase {
 /// assert!(worker.next_id(1_800_000_000_001, 1)? < worker.next_id(1_800_000_000_001, 1)?);
 /// # Ok::<(), quorate::revision::client::IdError>(())
 /// ```
-#[pinned("Worker name phase session ids token clock ahead_ms reserved_ms wanted_ms reserves_at caller outputs")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Worker {
@@ -232,8 +230,9 @@ impl Worker {
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        crate::hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     fn drain_session(&mut self) {

@@ -7,13 +7,11 @@ use super::machine::Store;
 use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::etcd::api::range::End;
 use crate::etcd::api::{Request, RequestOp, TxnRequest, WatchCreateRequest};
-use crate::hash::pinned;
 
 /// The role that has every permission.
 pub(crate) const ROOT: &str = "root";
 
 /// The access that a role has to a range of keys.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "UPPERCASE"))]
@@ -106,7 +104,6 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 /// assert_eq!(auth.check("ada", &write, &store), Err(AuthError::PermissionDenied));
 /// # Ok::<(), AuthError>(())
 /// ```
-#[pinned("Auth users roles")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Auth {
@@ -254,8 +251,9 @@ impl Auth {
     }
 
     /// Returns a hash of all users and roles, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        crate::hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     /// Checks that a user may create a watch, which requires read access to its range.

@@ -4,10 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::super::{Address, Millis};
-use crate::hash::pinned;
 
 /// Settings of a [`Discovery`](super::Discovery).
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct Config {
@@ -58,7 +56,6 @@ pub struct Config {
 }
 
 /// The policy for reading from replicas that have lost their link to the primary, and so may have stale data.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Stale {

@@ -4,10 +4,8 @@ use alloc::string::String;
 
 use super::super::{Address, LinkId};
 use super::RequestId;
-use crate::hash::pinned;
 
 /// The reason why a discovery request found no server.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

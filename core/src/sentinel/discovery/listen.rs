@@ -7,13 +7,11 @@ use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
 use super::promotions::{PROMOTED, SPARE_RETRY_MS};
 use super::replies;
-use crate::hash::pinned;
 
 /// The Pub/Sub channels that a discovery subscribes to, named exactly as sentinels publish them.
 pub const CHANNELS: [&str; 1] = ["+switch-master"];
 
 /// The subscriptions and their reconnect schedule.
-#[pinned("Listening listeners next_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Listening {
@@ -24,7 +22,6 @@ pub(super) struct Listening {
     attempts: usize,
 }
 
-#[pinned("Listener link sentinel give_up_at")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Listener {

@@ -13,18 +13,13 @@ use super::replies::{self, Instance, Role};
 use super::review::Review;
 use super::round::{Round, Rounds};
 use super::selection::{self, Candidate, ReadPreference, RoundRobin};
-use crate::added::{Added, Unhashed};
+use crate::added::Added;
 use crate::cluster::Redirect;
 use crate::collections::SortedMap;
-use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Bytes, Value};
 
 /// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
-#[pinned(
-    "Discovery config random now links next_link requests next_request rounds listening primary checked_at
-     replica_turns any_turns out first_turn review promotions"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Discovery {
@@ -42,20 +37,23 @@ pub struct Discovery {
     /// The time of the last lookup of the primary.
     checked_at: Millis,
     /// The round-robin state for requests that prefer replicas, and for `ReadPreference::Any`.
+    #[cfg_attr(feature = "serde", serde(rename = "replica_turns"))]
     replica_balancer: RoundRobin,
+    #[cfg_attr(feature = "serde", serde(rename = "any_turns"))]
     any_balancer: RoundRobin,
+    #[cfg_attr(feature = "serde", serde(rename = "out"))]
     outputs: VecDeque<Output>,
     /// The offset at which the round-robin starts.
     #[cfg_attr(feature = "serde", serde(default))]
+    #[cfg_attr(feature = "serde", serde(rename = "first_turn"))]
     start_offset: Added<u32, 4>,
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) review: Added<Unhashed<Review>, 5>,
+    pub(super) review: Added<Review, 5>,
     #[cfg_attr(feature = "serde", serde(skip))]
-    pub(super) promotions: Unhashed<Promotions>,
+    pub(super) promotions: Promotions,
 }
 
 /// The current use of a connection.
-#[pinned("Ask, Listen, Probe, Handed address role preference")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum Link {
@@ -66,6 +64,7 @@ pub(super) enum Link {
     /// A role check of a candidate server for this request.
     Probe(RequestId),
     /// A verified connection that the caller owns.
+    #[cfg_attr(feature = "serde", serde(rename = "Handed"))]
     HandedOut {
         address: Address,
         role: NodeRole,
@@ -73,7 +72,6 @@ pub(super) enum Link {
     },
 }
 
-#[pinned("Request id preference is_check give_up_at probe failure")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Request {
@@ -95,19 +93,18 @@ impl Request {
 }
 
 /// An attempt to connect to a candidate server and verify its role.
-#[pinned("Probe link candidate give_up_at asked rest")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Probe {
     link: LinkId,
     candidate: Candidate,
     give_up_at: Millis,
+    #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     sent: Sent,
     /// The remaining candidates, in order.
     rest: VecDeque<Candidate>,
 }
 
-#[pinned("Nothing, Role, Info")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Sent {
@@ -138,7 +135,7 @@ impl Discovery {
             any_balancer: RoundRobin::default(),
             start_offset: Added(0),
             review: Added::default(),
-            promotions: Unhashed::default(),
+            promotions: Default::default(),
             outputs: VecDeque::new(),
             config,
         })
@@ -344,8 +341,9 @@ impl Discovery {
     }
 
     /// Returns a hash of the discovery's state. It is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     // ---- steps that follow every input

@@ -6,14 +6,12 @@ use alloc::vec::Vec;
 use super::super::{Address, LinkId, Millis};
 use super::error::Failure;
 use super::selection::ReadPreference;
-use crate::hash::pinned;
 use crate::resp::Bytes;
 
 /// The ID of a discovery request. IDs are never reused.
 pub type RequestId = u64;
 
 /// The role of a server, as reported by a sentinel and confirmed by the server itself.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum NodeRole {
@@ -34,7 +32,6 @@ impl NodeRole {
 }
 
 /// The purpose of a connection, which determines the handshake that the driver must perform.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Purpose {
@@ -48,7 +45,6 @@ pub enum Purpose {
 }
 
 /// The reason why a connection that was handed to the caller must be closed.
-#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum InvalidReason {
@@ -64,7 +60,6 @@ pub enum InvalidReason {
 }
 
 /// An action for the caller to carry out, or a notification for it.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -129,7 +124,6 @@ pub enum Output {
 }
 
 /// A diagnostic that explains one step of discovery.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -162,7 +156,6 @@ pub enum Trace {
 }
 
 /// The reason why a sentinel was skipped.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Skipped {

@@ -4,7 +4,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::super::Address;
-use crate::hash::pinned;
 use crate::resp::Value;
 
 /// The parsed reply to `SENTINEL GET-MASTER-ADDR-BY-NAME`.
@@ -31,7 +30,6 @@ pub(super) fn address(reply: &Value) -> AddressReply {
 }
 
 /// An entry in the reply to `SENTINEL SENTINELS` or `SENTINEL REPLICAS`.
-#[pinned("Instance address is_down follows")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Instance {
@@ -39,6 +37,7 @@ pub(super) struct Instance {
     /// Whether the flags include `s_down`, `o_down` or `disconnected`, or a replica has never synchronized.
     pub(super) is_down: bool,
     /// Whether `master-link-status` is `ok`. Also true if the field is absent, as it is for sentinels.
+    #[cfg_attr(feature = "serde", serde(rename = "follows"))]
     pub(super) link_up: bool,
 }
 

@@ -4,11 +4,9 @@ use super::super::{Address, Millis};
 use super::machine::{Discovery, Link};
 use super::replies::Instance;
 use super::{InvalidReason, NodeRole, ReadPreference, Stale};
-use crate::hash::serde_names;
 
 const MAX_DOUBLINGS: u32 = 3;
 
-#[serde_names("Review due_at return_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Review {

@@ -9,8 +9,7 @@ use super::error::{Error, Failure};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Skipped, Trace};
 use super::replies::{self, AddressReply, Instance};
-use crate::added::{Added, Discarded, Unhashed};
-use crate::hash::{pinned, serde_names};
+use crate::added::{Added, Discarded};
 use crate::random::Random;
 use crate::resp::Value;
 
@@ -19,7 +18,6 @@ use crate::resp::Value;
 const MAX_UNCONFIRMED_SENTINELS: usize = 4;
 
 /// The known sentinels and the schedule of rounds.
-#[pinned("Rounds sentinels current next_at failed trust")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Rounds {
@@ -31,28 +29,24 @@ pub(super) struct Rounds {
     /// The number of consecutive failed rounds.
     failed: u32,
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) trust: Added<Unhashed<Trust>, 4>,
+    pub(super) trust: Added<Trust, 4>,
 }
 
 /// Tracks whether the sentinels' answers led to usable servers.
-#[serde_names("Trust is_answer_untested misleading unused")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Trust {
     /// Whether the servers reported by the first sentinel are still being probed.
     is_answer_untested: bool,
     /// The number of consecutive answers that led to no usable server.
+    #[cfg_attr(feature = "serde", serde(rename = "misleading"))]
     unusable_answers: usize,
     /// Stored states have a switch here.
-    #[cfg_attr(feature = "serde", serde(alias = "has_legacy_rules"))]
+    #[cfg_attr(feature = "serde", serde(rename = "has_legacy_rules"))]
     unused: Discarded,
 }
 
 /// A round in progress.
-#[pinned(
-    "Round order tried link give_up_at questions open primary others living_others replicas unknown most_others
-     refused"
-)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Round {
@@ -61,11 +55,14 @@ pub(super) struct Round {
     tried: usize,
     pub(super) link: LinkId,
     give_up_at: Millis,
+    #[cfg_attr(feature = "serde", serde(rename = "questions"))]
     queries: Vec<Query>,
     /// The queries awaiting a reply.
+    #[cfg_attr(feature = "serde", serde(rename = "open"))]
     pending: VecDeque<Query>,
     primary: Option<Address>,
     others: Option<Vec<Address>>,
+    #[cfg_attr(feature = "serde", serde(rename = "living_others"))]
     live_others: usize,
     replicas: Option<Vec<Instance>>,
     /// The number of sentinels that did not know the master name.
@@ -74,7 +71,6 @@ pub(super) struct Round {
     refused: Option<(Address, alloc::string::String)>,
 }
 
-#[pinned("Address, Sentinels, Replicas, Slaves")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Query {

@@ -7,10 +7,8 @@ use super::NodeRole;
 use super::config::{Config, Stale};
 use super::replies::Instance;
 use crate::collections::SharedSort;
-use crate::hash::pinned;
 
 /// The kind of server that a request asks for.
-#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum ReadPreference {
@@ -32,7 +30,6 @@ impl ReadPreference {
 }
 
 /// A server that may be tried.
-#[pinned("Candidate address role stale")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Candidate {
@@ -43,9 +40,9 @@ pub(super) struct Candidate {
 }
 
 /// Smooth weighted round-robin: picks each server in proportion to its weight, evenly interleaved.
-#[pinned("Turns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(rename = "Turns"))]
 pub(super) struct RoundRobin(Vec<(Address, i64)>);
 
 impl RoundRobin {

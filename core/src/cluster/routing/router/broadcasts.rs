@@ -29,7 +29,7 @@ impl Router {
 
     /// Ends the broadcasts' wait for a map.
     pub(super) fn release_broadcasts(&mut self) {
-        for id in core::mem::take(&mut *self.unconfirmed) {
+        for id in core::mem::take(&mut self.unconfirmed) {
             self.finish_if_complete(id);
         }
     }
@@ -37,7 +37,7 @@ impl Router {
     /// Call this when the map has changed, before any command follows it.
     pub(super) fn update_broadcasts(&mut self, before: &SlotMap, now: u64) {
         self.follow_failovers(before);
-        for id in (*self.unconfirmed).clone() {
+        for id in self.unconfirmed.clone() {
             self.replan(id, now);
         }
     }

@@ -4,11 +4,9 @@ use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
 use crate::cluster::routing::read::ReadPolicy;
-use crate::hash::pinned;
 
 /// The settings of a [`Router`](super::Router). The reply timeout is set separately, with
 /// [`set_answer_timeout_ms`](super::Router::set_answer_timeout_ms).
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct RouterConfig {

@@ -8,14 +8,12 @@ use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
 use crate::cluster::routing::read::ReadRouter;
 use crate::collections::SortedMap;
 use crate::command::{CommandInfo, KeyPosition, KeysError};
-use crate::hash::pinned;
 use crate::resp::Value;
 
 /// The capacity of the cache of learned commands, which is more than any application uses.
 const MAX_LEARNED: usize = 1_000;
 
 /// A command's metadata from `COMMAND INFO`.
-#[pinned("Learned is_readonly first last step")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Learned {
@@ -26,7 +24,6 @@ struct Learned {
     step: i32,
 }
 
-#[pinned("Learning is_on known asked is_new")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Learning {
@@ -34,6 +31,7 @@ pub(super) struct Learning {
     /// The learned commands, by lowercase name.
     known: SortedMap<Vec<u8>, Learned>,
     /// The command names with a pending `COMMAND INFO`, by request ID.
+    #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     queries: SortedMap<u64, Vec<u8>>,
     /// Whether a command was just learned, so that waiting requests can be planned.
     is_new: bool,

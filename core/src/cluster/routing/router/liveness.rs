@@ -7,7 +7,6 @@ use super::{Flight, NO_REQUEST, Router, RouterOutput};
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::collections::SortedMap;
-use crate::hash::pinned;
 use crate::resp::write_command;
 
 /// A check that runs more than this many milliseconds late means that the client stalled, not the nodes. Their replies
@@ -15,17 +14,21 @@ use crate::resp::write_command;
 const STALL_MS: u64 = 1_000;
 
 /// Per-node state that is not in the map: liveness and reconnects.
-#[pinned("Nodes heard silent renewed look_at")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", serde(rename = "Nodes"))]
 pub(super) struct Liveness {
     /// The time of each node's last reply.
+    #[cfg_attr(feature = "serde", serde(rename = "heard"))]
     last_reply: SortedMap<Address, u64>,
     /// The unresponsive nodes, each with the send ID of the `PING` that probes it.
+    #[cfg_attr(feature = "serde", serde(rename = "silent"))]
     unresponsive: SortedMap<Address, u64>,
     /// The nodes that were reconnected, each with the first send ID that uses a new connection.
+    #[cfg_attr(feature = "serde", serde(rename = "renewed"))]
     reconnected: SortedMap<Address, u64>,
     /// The time of the next timeout check.
+    #[cfg_attr(feature = "serde", serde(rename = "look_at"))]
     next_check: Option<u64>,
 }
 

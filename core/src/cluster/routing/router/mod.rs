@@ -32,14 +32,13 @@ use super::merge::merge;
 use super::plan::{PlanError, implied_slot, plan_for_slot};
 use super::read::{ReadPolicy, ReadRouter};
 use super::resend::without_blocking;
-use crate::added::{Added, Unhashed};
+use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
 use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::command::{Binding, CommandInfo, KeysError, Waits, instead_of, keys_of, waits_of};
-use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
 
@@ -47,7 +46,6 @@ use crate::resp::{Value, write_command};
 const NO_REQUEST: u64 = 0;
 
 /// A send that is in flight.
-#[pinned("Flight request part node skip wanted replies sent_at waits given_up")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Flight {
@@ -61,6 +59,7 @@ struct Flight {
     sent_at: Added<u64>,
     waits: Added<Waits>,
     /// Whether the send was abandoned and its connection is to be closed. Replies may still arrive.
+    #[cfg_attr(feature = "serde", serde(rename = "given_up"))]
     abandoned: Added<bool>,
 }
 
@@ -99,10 +98,6 @@ struct Flight {
 /// }
 /// # Ok::<(), quorate::cluster::RouteError>(())
 /// ```
-#[pinned(
-    "Router config map has_map reads random requests flights next avoided refreshing refreshed stale outputs nodes
-     answer_timeout_ms learning zones replicas unconfirmed"
-)]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Router {
@@ -131,7 +126,7 @@ pub struct Router {
     replicas: Added<replicas::Checks, 5>,
     /// The broadcasts whose result waits for a map. Only a client's router has any, and it is never saved.
     #[cfg_attr(feature = "serde", serde(skip))]
-    unconfirmed: Unhashed<SortedSet<u64>>,
+    unconfirmed: SortedSet<u64>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -164,7 +159,7 @@ impl Router {
             learning: Added::default(),
             zones: Added::default(),
             replicas: Added::default(),
-            unconfirmed: Unhashed::default(),
+            unconfirmed: Default::default(),
             config,
         })
     }
@@ -508,8 +503,9 @@ impl Router {
     }
 
     /// Returns a hash of the whole state, which is the same on every platform and in every language.
+    #[cfg(feature = "serde")]
     pub fn state_hash(&self) -> u64 {
-        hash::of_text(self)
+        crate::saved::hash(self)
     }
 
     // ---- internals

@@ -8,11 +8,9 @@ use crate::cluster::diff::Change;
 use crate::cluster::routing::merge::MergeError;
 use crate::cluster::routing::plan::PlanError;
 use crate::command::Instead;
-use crate::hash::pinned;
 use crate::resp::Value;
 
 /// An output of a [`Router`](super::Router). Carry out the outputs in order.
-#[pinned]
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
@@ -64,7 +62,6 @@ pub enum RouterOutput {
 }
 
 /// An error from a cluster router: a request failed, or a call was invalid.
-#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]

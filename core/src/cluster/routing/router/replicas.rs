@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use super::{NO_REQUEST, Router};
 use crate::cluster::{Address, ReadPolicy, Shard};
 use crate::collections::SortedMap;
-use crate::hash::pinned;
 use crate::resp::Value;
 
 const CHECK_INTERVAL_MS: u64 = 1_000;
@@ -14,7 +13,6 @@ const MAX_MAP_AGE_MS: u64 = 10_000;
 
 pub(super) type Checks = SortedMap<Address, Check>;
 
-#[pinned("Check send valid_until is_stale")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Check {

@@ -7,11 +7,9 @@ use crate::cluster::address::Address;
 use crate::cluster::routing::plan::{self, Plan};
 use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::command::CommandTraits;
-use crate::hash::pinned;
 use crate::resp::Value;
 
 /// The state of one part of a request.
-#[pinned("Sent, Waiting, WaitingForMap, Over")]
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum PartState {
@@ -22,10 +20,10 @@ pub(super) enum PartState {
     /// To be retried when a new map arrives.
     WaitingForMap,
     /// Complete, with the reply if there was one.
+    #[cfg_attr(feature = "serde", serde(rename = "Over"))]
     Complete(Option<Value>),
 }
 
-#[pinned("Part arguments slot node state redirects retries last send")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Part {
@@ -66,7 +64,6 @@ impl Part {
     }
 }
 
-#[pinned("Request commands readonly slot plan parts open deadline scan primary_only")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Request {
@@ -111,7 +108,6 @@ impl Request {
 }
 
 /// The pending requests, with indexes that avoid scanning thousands of them.
-#[pinned("Requests all waiting waiting_for_map unplanned deadlines")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Requests {

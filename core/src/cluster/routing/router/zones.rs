@@ -10,14 +10,13 @@ use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
 use crate::collections::SortedMap;
-use crate::hash::pinned;
 use crate::resp::Value;
 
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
-#[pinned("Zones said")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Zones {
+    #[cfg_attr(feature = "serde", serde(rename = "said"))]
     reported: SortedMap<Address, String>,
 }
 

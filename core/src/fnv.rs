@@ -2,30 +2,6 @@
 //!
 //! It is portable and short, but no defence against an attacker.
 
-mod escape;
-mod impls;
-mod text;
-mod unicode;
-
-pub(crate) use escape::for_each_run;
-pub(crate) use quorate_macros::pinned;
-#[cfg(any(feature = "resp", feature = "raft", feature = "revision"))]
-pub(crate) use quorate_macros::serde_names;
-pub(crate) use text::{Pinned, Text};
-pub(crate) use unicode::Unicode;
-
-/// Returns the hash of a machine's [`Pinned`] text.
-pub(crate) fn of_text(machine: &dyn Pinned) -> u64 {
-    of_text_in(machine, Unicode::V17)
-}
-
-/// Returns the hash like [`of_text`], but escapes strings by the tables of the given Unicode version.
-pub(crate) fn of_text_in(machine: &dyn Pinned, unicode: Unicode) -> u64 {
-    let mut text = Text::new(unicode);
-    machine.write(&mut text);
-    text.finish()
-}
-
 /// Hashes the fields of a state, in a fixed order, into 64 bits.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StateHasher(u64);
@@ -61,6 +37,3 @@ impl StateHasher {
         }
     }
 }
-
-#[cfg(test)]
-mod tests;
