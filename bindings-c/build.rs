@@ -14,12 +14,12 @@ fn main() -> io::Result<()> {
     fs::write(Path::new(&folder).join("statuses.rs"), table)
 }
 
-/// Programs that are linked to the library run with every later release of the same major version.
+/// Programs that are linked to the library run with every later release of the same minor version.
 fn name_shared_library() {
-    let major = env!("CARGO_PKG_VERSION_MAJOR");
+    let series = concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
     let option = match env::var("CARGO_CFG_TARGET_OS").as_deref() {
-        Ok("linux") => format!("-soname,libquorate.so.{major}"),
-        Ok("macos") => format!("-install_name,@rpath/libquorate.{major}.dylib"),
+        Ok("linux") => format!("-soname,libquorate.so.{series}"),
+        Ok("macos") => format!("-install_name,@rpath/libquorate.{series}.dylib"),
         _ => return,
     };
     println!("cargo::rustc-cdylib-link-arg=-Wl,{option}");

@@ -74,7 +74,7 @@ def pending(url: str, size: int) -> Work:
 def serve(client: Client, requests: RequestDecoder, replies: dict[bytes, bytes]) -> int:
     """Plays the server until the client is idle. Returns the number of commands."""
     count = 0
-    while outputs := client.drain():
+    while outputs := client.drain_all():
         for output in outputs:
             if isinstance(output, Connect):
                 client.connected(output.link, 0)
@@ -106,7 +106,7 @@ def timeouts(url: str, size: int) -> Work:
                 client.submit(("GET", f"key:{now}"), now)
             if (due := client.next_tick_ms) is not None and due <= now:
                 client.tick(now)
-            client.drain()
+            client.drain_all()
             now += 1
 
     return work
@@ -124,7 +124,7 @@ def cached_replies(size: int) -> Work:
         assert not commands, "the second read is a hit"
         for n in range(size):
             client.received(1, b">2\r\n$10\r\ninvalidate\r\n*1\r\n$%d\r\nkey:%d\r\n" % (4 + len(str(n)), n), 0)
-            client.drain()
+            client.drain_all()
 
     return work
 
@@ -195,7 +195,7 @@ def lock_waiters(size: int) -> Work:
 
 def proxy(size: int) -> Work:
     """Clients wait for a read, because the proxy's connections are not established yet."""
-    gateway = gw.Gateway.of_proxy(3)
+    gateway = gw.Gateway.of_proxy_at("http://proxy", ["http://a", "http://b", "http://c"])
     requests = [post("/v3/kv/range", b"key/%d" % n, "key") for n in range(size)]
     return lambda: [gateway.received(gateway.accept(), request, 0) for request in requests]
 
@@ -205,7 +205,7 @@ def gateway_json(size: int) -> Work:
 
 
 def raft_node(size: int) -> raft.Node:
-    node = raft.Node(raft.Config(id=1, seed=1), raft.Stored(conf_state=raft.ConfState(voters=[1])))
+    node = raft.Node(raft.Config(id=1, seed=1), raft.Stored(conf_state=raft.ConfState(voters=[1])), group_id=None)
 
     def settle() -> None:
         while (output := node.poll()) is not None:

@@ -452,6 +452,8 @@ pub enum quorate_status {
     QUORATE_ERR_INVALID_AUTH_MGMT = -950,
     /// Most members of an etcd cluster cannot be used with these settings, for example because of a certificate.
     QUORATE_ERR_CONNECTION_REJECTED = -951,
+    /// {@core revision::cluster::Error::InvalidResponse}
+    QUORATE_ERR_INVALID_RESPONSE = -952,
     /// The client's URL is invalid. The error message gives the reason, and never includes the password.
     QUORATE_ERR_INVALID_URL = -1001,
     /// The client's pending commands exceed its limit in bytes. Wait for some replies, then submit again.

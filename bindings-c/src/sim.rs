@@ -46,6 +46,7 @@ pub struct quorate_sim_world {
     history: CString,
     script: CString,
     failures: CString,
+    notice: CString,
     hashes: Vec<quorate_sim_hash>,
     last_error: Option<Error>,
     findings: CString,
@@ -73,6 +74,8 @@ pub struct quorate_sim_report {
     pub failures: *const c_char,
     /// The number of elements in the JSON array `failures`.
     pub failure_count: usize,
+    /// {@core} It is NUL-terminated, and empty if there is none.
+    pub notice: *const c_char,
     pub expectations: u64,
     pub hashes: *const quorate_sim_hash,
     /// The number of elements in `hashes`.
@@ -105,6 +108,7 @@ impl quorate_sim_world {
             history: CString::default(),
             script: CString::default(),
             failures: CString::default(),
+            notice: CString::default(),
             hashes: Vec::new(),
             last_error: None,
             findings: CString::default(),
@@ -118,6 +122,7 @@ impl quorate_sim_world {
 
     fn keep(&mut self, report: &Report) -> quorate_sim_report {
         self.failures = json(&report.failures);
+        self.notice = c_text(report.notice.clone().unwrap_or_default());
         let hashes = report.hashes.iter();
         self.hashes = hashes
             .map(|&(line, hash)| quorate_sim_hash {
@@ -128,6 +133,7 @@ impl quorate_sim_world {
         quorate_sim_report {
             failures: self.failures.as_ptr(),
             failure_count: report.failures.len(),
+            notice: self.notice.as_ptr(),
             expectations: report.expectations,
             hashes: self.hashes.as_ptr(),
             hash_count: self.hashes.len(),
@@ -716,7 +722,7 @@ pub unsafe extern "C" fn quorate_sim_world_to_script(
 /// Writes the message of the last call that the world rejected to `buf`: at most `cap` bytes, NUL-terminated.
 ///
 /// Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
-/// no error. A list of the valid names is left out, and not counted, if the message fits only without it.
+/// no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_error(
     world: *const quorate_sim_world,
@@ -728,17 +734,8 @@ pub unsafe extern "C" fn quorate_sim_world_error(
         let world = unsafe { quorate_sim_world::get(world) };
         match world.ok().and_then(|world| world.last_error.as_ref()) {
             // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes.
-            Some(error) => unsafe { text(&fitted(&error.to_string(), cap), buf, cap) },
+            Some(error) => unsafe { text(error, buf, cap) },
             None => 0,
         }
     })
-}
-
-/// Returns a message without its list of valid names, if only that keeps it from fitting in `cap` bytes.
-fn fitted(message: &str, cap: usize) -> &str {
-    let list = ["actions", "questions", "settings"].map(|names| message.find(&format!("; the {names} are ")));
-    match list.into_iter().flatten().min() {
-        Some(start) if start < cap && cap <= message.len() => &message[..start],
-        _ => message,
-    }
 }

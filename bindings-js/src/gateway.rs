@@ -29,12 +29,6 @@ pub fn gateway_of_store(len: usize, url: &str) -> Option<RawGateway> {
     Some(raw(Gateway::of_store(crate::saved::read(len)?, url)))
 }
 
-#[wasm_bindgen]
-#[allow(deprecated, reason = "it wraps the deprecated call")]
-pub fn gateway_of_proxy(members: u32, timeout_ms: f64, cache_ms: f64) -> RawGateway {
-    raw(Gateway::of_proxy(proxy(members, timeout_ms, cache_ms)))
-}
-
 /// `member_urls` has one URL on each line.
 #[wasm_bindgen]
 pub fn gateway_of_proxy_at(url: &str, member_urls: &str, timeout_ms: f64, cache_ms: f64) -> RawGateway {

@@ -1,6 +1,6 @@
 //! The decisions of `quorate/testing`. They are functions and not methods, so that a bundler can drop them.
 
-use quorate_simulator::{Drill, FaultSearch, System};
+use quorate_simulator::{Drill, FaultSearch, Rerun, System};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::sim::{RawWorld, or_report, text, write_json};
@@ -199,11 +199,15 @@ pub fn drill_finished(probe: &mut RawWorld, world: &RawWorld, len: usize) {
     write_json(&text(len, |input| {
         let mut parts = input.splitn(4, '\0');
         let (repeat, path, lab) = (parts.next()?, parts.next()?, parts.next().filter(|lab| !lab.is_empty()));
-        let details = || (repeat.into(), world.world.linked_report(path, lab));
+        let rerun = || Rerun {
+            repeat: repeat.into(),
+            script_path: Ok(path.into()),
+            lab: lab.map(String::from),
+        };
         let row = probe
             .drill
             .as_mut()?
-            .finished(&world.world, parts.next().map(String::from), details)?;
+            .finished(&world.world, parts.next().map(String::from), rerun)?;
         Some(row.report.is_some())
     }));
 }

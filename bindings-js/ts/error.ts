@@ -63,7 +63,7 @@ export class RequestError extends QuorateError {
  * A value that cannot be written, or not here. The encoder is as it was before the call.
  *
  * `code` is one of `line_break`, `invalid_big_number`, `nested_push`, `unexpected_end`, `odd_map`, `dangling_attribute`,
- * `not_in_resp2`, `chunk_expected`, `empty_chunk`, `incomplete`, `too_many_elements`; from {@link encode} also `cyclic_value`.
+ * `not_in_resp2`, `chunk_expected`, `empty_chunk`, `incomplete`, `too_many_elements`; from {@link encode} also `circular_reference`.
  */
 export class EncodeError extends QuorateError {}
 

@@ -25,7 +25,7 @@ import { withoutExponent } from "./argument.js";
 import { checkText, checkWord } from "./check.js";
 import { checkOptions, timeLimit } from "./client/options.js";
 import { ArgumentError } from "./error.js";
-import { DEFAULT_TTL_S } from "./etcd/defaults.js";
+import { DEFAULT_PORT, DEFAULT_TTL_S } from "./etcd/defaults.js";
 import { Driver, Running } from "./etcd/driver.js";
 import { grpcPool } from "./etcd/grpc.js";
 import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
@@ -518,6 +518,8 @@ function parseEndpoint(text: string): URL {
       `an endpoint must be one URL that begins with http:// or https://, found ${JSON.stringify(text)}`,
     );
   }
+  // `URL` hides the ports 80 and 443, unless the scheme is one that it does not know.
+  if (URL.parse(text.replace(/^\s*https?:/iu, "etcd:"))?.port === "") url.port = String(DEFAULT_PORT);
   return url;
 }
 

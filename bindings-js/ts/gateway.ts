@@ -48,16 +48,6 @@ export class Gateway {
   }
 
   /**
-   * Creates a proxy for a number of members, without their addresses.
-   *
-   * @deprecated Clients that read the member list bypass the proxy. Use {@link ofProxyAt}.
-   */
-  static ofProxy(members: number, { timeoutMs = 5_000, cacheMs = 1_000 }: { timeoutMs?: number; cacheMs?: number } = {}): Gateway {
-    checkCounts({ members, timeoutMs, cacheMs });
-    return new Gateway(() => raw.gateway_of_proxy(members, timeoutMs, cacheMs));
-  }
-
-  /**
    * Creates a proxy for the members at `memberUrls`. Each request has its member's host and path prefix.
    * The member list names `url`, the gateway's own client URL. A member may take `timeoutMs`. Serializable reads are cached for `cacheMs`.
    */

@@ -51,9 +51,9 @@ export type { CommandSession } from "./commands/session.js";
 export type * from "./commands/types.js";
 
 /** Returns a client whose data are `Buffer`s. */
-export function connect(url: string | undefined, options: BufferOptions): Redis<NodeBuffer, void, TypedMessage<NodeBuffer>>;
+export function connect(url: string | undefined, options: BufferOptions): Redis<NodeBuffer, TypedMessage<NodeBuffer>>;
 /** Returns a client whose data are text. */
-export function connect(url?: string, options?: RedisOptions & { readonly strings?: "utf8" | undefined }): Redis<string, void, TypedMessage<string>>;
+export function connect(url?: string, options?: RedisOptions & { readonly strings?: "utf8" | undefined }): Redis<string, TypedMessage<string>>;
 /**
  * A client of the server at `url`: `redis://user:password@host:port/database`, or `rediss://` for TLS.
  *

@@ -9,8 +9,8 @@
  * import { Mutex, Store } from "quorate/revision";
  *
  * const store = new Store(); // 1. make it; here in place of etcd
- * store.put({ key: "stock", value: "10" }); // 2. ask it for things
- * store.leaseGrant({ TTL: 60, ID: 1000 }, Date.now());
+ * store.put("stock", "10"); // 2. ask it for things
+ * store.leaseGrant(60, 1000, { now: Date.now() });
  *
  * const mutex = new Mutex("queue", 1000);
  * mutex.lock();

@@ -124,11 +124,7 @@ pub(crate) fn raft(error: raft::Error) -> PyErr {
     match error {
         Error::Config(_) => ConfigError::new_err((text, code)),
         Error::Stored(_) => StoredError::new_err((text, code)),
-        Error::ProposalDropped(reason) => {
-            let (reason, node) = dropped(reason);
-            ProposalDropped::new_err((text, code, reason, node))
-        }
-        Error::ConfChangeDropped(reason) => ProposalDropped::new_err((text, code, reason.code(), raft::NONE)),
+        Error::ProposalDropped(reason) => ProposalDropped::new_err((text, code, reason.code(), reason.node())),
         Error::ConfChangeSkipped(index) => ConfChangeSkipped::new_err((text, code, index)),
         Error::ReadDropped => ReadDropped::new_err((text, code)),
         Error::SnapshotOverdue => SnapshotOverdue::new_err((text, code)),
@@ -145,20 +141,6 @@ pub(crate) fn raft(error: raft::Error) -> PyErr {
         Error::Corrupt { index, committed, last } => Corrupt::new_err((text, code, index, committed, last)),
         Error::State { offset, expected } => StateError::new_err((text, code, offset, expected)),
         _ => RaftError::new_err((text, code)),
-    }
-}
-
-/// Returns the reason for a dropped proposal, and the ID of the node involved, if any.
-fn dropped(reason: raft::Dropped) -> (&'static str, raft::NodeId) {
-    use raft::Dropped;
-
-    match reason {
-        Dropped::NoLeader => ("no_leader", raft::NONE),
-        Dropped::NotForwarded { lead } => ("not_forwarded", lead),
-        Dropped::Removed => ("removed", raft::NONE),
-        Dropped::Transferring { to } => ("transferring", to),
-        Dropped::UncommittedLimit => ("uncommitted_limit", raft::NONE),
-        Dropped::Empty => ("empty", raft::NONE),
     }
 }
 

@@ -3,7 +3,7 @@
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::PyDict;
-use quorate_simulator::{System, Time, Verdict};
+use quorate_simulator::{Rerun, System, Time, Verdict};
 
 use crate::lock::Lock;
 use crate::sim::{World, setting_lines};
@@ -88,24 +88,25 @@ impl Drill {
         selected.map_err(|error| crate::error::sim(&error))
     }
 
-    /// Judges a run. Returns its row as JSON, and as text. `report` is called if it has failed.
+    /// Judges a run. Returns its row as JSON, and as text. If it has failed, `save` is called, and returns the path of its script.
     fn finished(
         &self,
         py: Python<'_>,
         world: &World,
         failure: Option<String>,
         repeat: String,
-        report: &Bound<'_, PyAny>,
+        save: &Bound<'_, PyAny>,
+        lab: Option<String>,
     ) -> PyResult<(String, String)> {
-        let details = || {
-            (
-                repeat,
-                report
-                    .call0()
-                    .map_or_else(|error| error.to_string(), |text| text.to_string()),
-            )
+        let rerun = || Rerun {
+            repeat,
+            script_path: save
+                .call0()
+                .map(|path| path.to_string())
+                .map_err(|error| error.to_string()),
+            lab,
         };
-        let row = self.0.lock(py)?.finished(&*world.0.lock(py)?, failure, details);
+        let row = self.0.lock(py)?.finished(&*world.0.lock(py)?, failure, rerun);
         let row = row.ok_or_else(|| PyValueError::new_err("the world has no planned incident"))?;
         Ok((serde_json::json!(row).to_string(), row.to_string()))
     }

@@ -4,12 +4,12 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use quorate_simulator::{Drill, DrillVerdict, FaultSearch, SECOND, Time, print_time};
+use quorate_simulator::{Drill, DrillVerdict, FaultSearch, Rerun, SECOND, Time, print_time};
 use serde_json::json;
 
 use crate::control::blocking;
 use crate::error::{Error, Exit};
-use crate::report::Reporter;
+use crate::report::{Reporter, lab_address};
 use crate::runs::{Ending, Outcome, Runs, WORK_HINT, proved_nothing, show_progress, unserved_hint, with_runs};
 use crate::signals::Signals;
 use crate::{arguments, junit, work};
@@ -214,17 +214,20 @@ fn add_row(
         let lines = outcome.output.into_quote(shown_lines)?;
         Ok(lines + &work_failure.map_or(String::new(), |text| format!("\n{text}")))
     };
-    let details = || {
-        let report = Reporter::default().report(world);
-        (repeat, report.unwrap_or_else(|error| error.to_string()))
+    let rerun = || Rerun {
+        repeat,
+        script_path: Reporter::default()
+            .save_script(world)
+            .map_err(|error| error.to_string()),
+        lab: lab_address(),
     };
     let is_like_suite = outcome.has_exited_with_error && !drill.is_of_service() && world.drill_failure().is_none();
     let (row, lines) = match outcome.failure.or_else(|| world.drill_failure()) {
         Some(failure) => (
-            drill.finished(world, Some(failure + &last_lines()?), details),
+            drill.finished(world, Some(failure + &last_lines()?), rerun),
             String::new(),
         ),
-        None => match drill.finished(world, None, details) {
+        None => match drill.finished(world, None, rerun) {
             // The program may have given up with an error message, but exit code 0.
             Some(row) if row.remedy.is_some() => (Some(row), last_lines()?),
             row => (row, String::new()),

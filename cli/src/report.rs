@@ -16,10 +16,13 @@ pub(crate) struct Reporter {
 
 impl Reporter {
     pub(crate) fn report(&self, world: &World) -> Result<String, Error> {
+        Ok(world.linked_report(&self.save_script(world)?, lab_address().as_deref()))
+    }
+
+    /// Saves the world's script, and returns its path.
+    pub(crate) fn save_script(&self, world: &World) -> Result<String, Error> {
         let path = self.save(&world.to_script());
-        let path = path.map_err(Error::io("cannot save the script"))?;
-        let lab = std::env::var("QUORATE_LAB").ok();
-        Ok(world.linked_report(&path.display().to_string(), lab.as_deref()))
+        Ok(path.map_err(Error::io("cannot save the script"))?.display().to_string())
     }
 
     /// Replaces the file by renaming, so that a reader never sees a part of the script.
@@ -32,4 +35,8 @@ impl Reporter {
             None => Ok(known.insert(file.keep()?.1).clone()),
         }
     }
+}
+
+pub(crate) fn lab_address() -> Option<String> {
+    std::env::var("QUORATE_LAB").ok()
 }

@@ -44,7 +44,6 @@
 //! - `broken-rules`: lets tests disable individual Raft rules, to show why each is needed. Never enable it in
 //!   production.
 #![no_std]
-#![doc(test(attr(deny(deprecated))))]
 // Labels each item in the docs with the feature that it needs.
 #![cfg_attr(docsrs, feature(doc_cfg))]
 #![deny(unsafe_code)]

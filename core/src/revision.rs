@@ -104,7 +104,7 @@ pub mod gateway {
         //! A server treats each gRPC call as a connection of its own, on which the driver's HTTP/2 library sends
         //! [`Frame`]s. [`Gateway`](super::Gateway) and [`Front`](super::Front) recognize such a connection by its first
         //! byte, so they need no other inputs. The crate `quorate-http2` is such a driver. For a client, see
-        //! [`HttpClient::for_grpc`](super::HttpClient::for_grpc).
+        //! [`HttpClient`](super::HttpClient).
         //!
         //! ```
         //! use quorate::revision::gateway::grpc::{Frame, FrameDecoder};

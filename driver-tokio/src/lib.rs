@@ -1,7 +1,6 @@
 // The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
 // one hides a variant that exists.
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
-#![doc(test(attr(deny(deprecated))))]
 #![doc = include_str!("../README.md")]
 
 /// Awaits a call, within a span if the client has telemetry.

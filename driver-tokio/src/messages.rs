@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::task::Poll;
 
-use quorate::client::{Channels, Client, MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES};
+use quorate::client::{Channels, Client, MAX_UNREAD_BYTES, MESSAGE_OVERHEAD};
 use tokio::sync::{Notify, Semaphore, mpsc};
 
 use crate::shared::Shared;
@@ -44,8 +44,7 @@ impl Counters {
     /// Buffers a message, and returns whether there was room.
     pub(crate) fn offer(&self, buffer: &mpsc::Sender<Message>, message: &Message) -> bool {
         let is_full = buffer.max_capacity() == Semaphore::MAX_PERMITS
-            && self.unread_bytes.load(Ordering::Relaxed) >= MAX_UNREAD_BYTES
-            && buffer.max_capacity() - buffer.capacity() >= MIN_UNREAD_MESSAGES;
+            && self.unread_bytes.load(Ordering::Relaxed) >= MAX_UNREAD_BYTES;
         let Some(room) = buffer.try_reserve().ok().filter(|_| !is_full) else {
             self.dropped.fetch_add(1, Ordering::Relaxed);
             return false;
@@ -78,7 +77,7 @@ pub struct Messages {
 }
 
 impl Messages {
-    /// The limit that keeps 128 MiB of unread messages, and at least 10,000.
+    /// The limit that keeps 128 MiB of unread messages.
     pub const DEFAULT_LIMIT: usize = usize::MAX;
 
     /// Creates a subscription without channels.

@@ -123,7 +123,7 @@ pub use drills::drill::Drill;
 #[cfg(feature = "all-kinds")]
 pub use drills::faults::Fault;
 #[cfg(feature = "all-kinds")]
-pub use drills::row::{DrillRow, DrillVerdict};
+pub use drills::row::{DrillRow, DrillVerdict, Rerun};
 #[cfg(feature = "all-kinds")]
 pub use drills::search::{FaultSearch, SearchRun, Verdict};
 pub use etcd::action::{Change, ClientAction, RevisionAction};

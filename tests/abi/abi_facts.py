@@ -1,4 +1,4 @@
-"""Describes the ABI of a C package. `python abi_facts.py PREFIX VERSION` appends what is new to `released.txt`.
+"""Describes the ABI of a C package. `python abi_facts.py PREFIX` writes it to `recorded.txt`.
 
 A fact is something that a compiled program relies on. A struct is a single fact, so that it cannot gain a field even in
 its padding. Each enumerator and each member of a union is a fact of its own, so that more can be added.
@@ -17,7 +17,10 @@ from typing import Any
 from cffi import FFI
 
 PREFIX = Path(os.environ.get("QUORATE_DIST", Path(__file__).parents[2] / "dist")) / "c"
-RELEASED = Path(__file__).with_name("released.txt")
+RECORDED = Path(__file__).with_name("recorded.txt")
+HEADING = """# The ABI of the current soname, on 64-bit platforms. abi_facts.py writes this file.
+# Names lack the prefix `quorate_`. A type has its size/alignment, and a field its @offset. `client` marks the exports of libquorate-client.
+"""
 
 Facts = dict[str, list[str]]
 
@@ -47,10 +50,10 @@ def describe_package(prefix: Path) -> Facts:
     return {name: [*each, "client"] if hasattr(client, f"quorate_{name}") else each for name, each in facts.items()}
 
 
-def released() -> Facts:
-    """Returns the facts of all releases."""
+def recorded() -> Facts:
+    """Returns the facts that programs may rely on."""
     facts: Facts = {}
-    for name, line in re.findall(r"(?m)^(\w+): (.+)", RELEASED.read_text("utf-8")):
+    for name, line in re.findall(r"(?m)^(\w+): (.+)", RECORDED.read_text("utf-8")):
         facts.setdefault(name, []).extend(line.split("; "))
     return facts
 
@@ -61,10 +64,9 @@ def subtract(facts: Facts, others: Facts) -> Facts:
     return {name: each for name, each in rest.items() if each}
 
 
-def record(prefix: Path, version: str) -> None:
-    lines = [f"{name}: {'; '.join(each)}\n" for name, each in subtract(describe_package(prefix), released()).items()]
-    with RELEASED.open("a", encoding="utf-8") as file:
-        file.writelines([f"\n# {version}\n", *lines])
+def record(prefix: Path) -> None:
+    lines = [f"{name}: {'; '.join(each)}\n" for name, each in describe_package(prefix).items() if each]
+    RECORDED.write_text(HEADING + "".join(lines), "utf-8")
 
 
 def _type_facts(ffi: FFI, ctype: Any) -> Iterator[str]:
@@ -85,6 +87,6 @@ def _shorten(text: str) -> str:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3 or sys.platform != "linux":
-        sys.exit("usage, on Linux: abi_facts.py PREFIX VERSION")
-    record(Path(sys.argv[1]), sys.argv[2])
+    if len(sys.argv) != 2 or sys.platform != "linux":
+        sys.exit("usage, on Linux: abi_facts.py PREFIX")
+    record(Path(sys.argv[1]))

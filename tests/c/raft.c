@@ -470,6 +470,11 @@ static void of_raft_rs(void) {
     group_run(group);
     CHECK_INT(group->snapshots, 1);
     CHECK_STATUS(quorate_raft_node_request_snapshot(leader), QUORATE_ERR_PROPOSAL_DROPPED);
+    {
+        quorate_raft_error details;
+        CHECK_STATUS(quorate_raft_node_error_details(leader, &details), QUORATE_OK);
+        CHECK_TEXT(details.reason, "is_leader");
+    }
     group_free(group);
 }
 
@@ -522,18 +527,18 @@ static void contexts(void) {
     }
     group_free(group);
 
-    /* What is to be applied has its context if that is asked for. */
+    /* What is to be applied has its context in the log. */
     group = group_new(1, NULL);
     group_elect(group, 1);
     CHECK_STATUS(quorate_raft_node_propose_entries(group->of[1].node, &entries[1], 1, &proposed), QUORATE_OK);
     CHECK(proposed.index == 3 && proposed.term == quorate_raft_node_term(group->of[1].node));
-    while (quorate_raft_node_poll_with_contexts(group->of[1].node, &output) == QUORATE_OK) {
+    while (quorate_raft_node_poll(group->of[1].node, &output) == QUORATE_OK) {
         if (output.kind == QUORATE_RAFT_OUTPUT_PERSIST) {
             CHECK_STATUS(quorate_raft_node_persisted(group->of[1].node, output.as.persist.ticket), QUORATE_OK);
         } else if (output.kind == QUORATE_RAFT_OUTPUT_APPLY) {
             applied++;
-            CHECK_STATUS(quorate_raft_decode_entry_context(group->decoder, output.as.apply.data, &content, &context),
-                         QUORATE_OK);
+            content = *output.as.apply.data;
+            CHECK_STATUS(quorate_raft_node_context_at(group->of[1].node, content.index, &context), QUORATE_OK);
             CHECK_BYTES(context.data, context.len, "why");
             CHECK_STATUS(quorate_raft_node_applied(group->of[1].node, content.index), QUORATE_OK);
         }
@@ -682,17 +687,17 @@ static void not_made(void) {
     CHECK_INT(stored.hard_state.commit, 1);
     CHECK_INT(stored.applied, 1);
     config.heartbeat_tick = 0;
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, error, sizeof error), QUORATE_ERR_INVALID_CONFIG);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, error, sizeof error), QUORATE_ERR_INVALID_CONFIG);
     CHECK_TEXT(error, "heartbeat_tick must be at least 1");
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, error, 10), QUORATE_ERR_INVALID_CONFIG);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, error, 10), QUORATE_ERR_INVALID_CONFIG);
     CHECK_TEXT(error, "heartbeat");
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, NULL, 0), QUORATE_ERR_INVALID_CONFIG);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, NULL, 0), QUORATE_ERR_INVALID_CONFIG);
     config.heartbeat_tick = 1;
     config.read_only = 2;
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, NULL, 0), QUORATE_ERR_INVALID_ARGUMENT);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, NULL, 0), QUORATE_ERR_INVALID_ARGUMENT);
     config.read_only = QUORATE_RAFT_READ_SAFE;
     stored.hard_state.commit = 50;
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, error, sizeof error), QUORATE_ERR_INVALID_STORED);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, error, sizeof error), QUORATE_ERR_INVALID_STORED);
     CHECK(strstr(error, "inconsistent stored state") != NULL);
     CHECK(node == NULL);
 }

@@ -128,7 +128,7 @@ static inline void member_start(group *group, member *member, const quorate_raft
     }
     quorate_raft_node_free(member->node);
     member->node = NULL;
-    CHECK_STATUS(quorate_raft_node_new(&member->config, &own, &member->node, error, sizeof error), QUORATE_OK);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&member->config, &own, &member->node, error, sizeof error), QUORATE_OK);
     CHECK_TEXT(error, "");
     for (at = 0; at < count; at++) {
         quorate_raft_decoder_free(decoders[at]);

@@ -324,7 +324,7 @@ static void traces(void) {
     bool seen = false;
     config_of(&config, 1);
     CHECK_STATUS(quorate_raft_stored_group(&stored, voters, 2), QUORATE_OK);
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, NULL, 0), QUORATE_OK);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, NULL, 0), QUORATE_OK);
     CHECK_STATUS(quorate_raft_node_campaign(node), QUORATE_OK);
     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) {
         if (output.kind == QUORATE_RAFT_OUTPUT_TRACE && strcmp(output.as.trace.kind, "vote_requested") == 0) {
@@ -363,11 +363,11 @@ static void misuse(void) {
     CHECK_STATUS(quorate_raft_stored_group(&stored, NULL, 1), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_raft_stored_snapshot(&stored, NULL), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_raft_stored_group(&stored, voters, 1), QUORATE_OK);
-    CHECK_STATUS(quorate_raft_node_new(NULL, &stored, &node, NULL, 0), QUORATE_ERR_NULL);
-    CHECK_STATUS(quorate_raft_node_new(&config, NULL, &node, NULL, 0), QUORATE_ERR_NULL);
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, NULL, NULL, 0), QUORATE_ERR_NULL);
+    CHECK_STATUS(quorate_raft_node_without_group_id(NULL, &stored, &node, NULL, 0), QUORATE_ERR_NULL);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, NULL, &node, NULL, 0), QUORATE_ERR_NULL);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, NULL, NULL, 0), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_raft_ready_node_new(&config, &stored, false, NULL, NULL, 0), QUORATE_ERR_NULL);
-    CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, NULL, 0), QUORATE_OK);
+    CHECK_STATUS(quorate_raft_node_without_group_id(&config, &stored, &node, NULL, 0), QUORATE_OK);
     CHECK_STATUS(quorate_raft_ready_node_new(&config, &stored, false, &ready_node, NULL, 0), QUORATE_OK);
 
     CHECK_STATUS(quorate_raft_node_campaign(node), QUORATE_OK);

@@ -94,7 +94,8 @@ static void a_proxy_asks_a_store(void) {
     quorate_revision_gateway *proxy, *member;
     quorate_revision_gateway_output up, down;
     uint32_t link;
-    OK(quorate_revision_gateway_of_proxy(1, 5000, 0, &proxy));
+    const char *members[] = {"http://localhost"};
+    OK(quorate_revision_gateway_of_proxy_at("http://proxy", members, 1, 5000, 0, &proxy));
     OK(quorate_revision_gateway_of_store(store, "", &member));
     OK(quorate_revision_gateway_accept(proxy, &link));
     OK(quorate_revision_gateway_received(proxy, link, B("GET /version HTTP/1.1\r\n\r\n"), 0));
@@ -112,8 +113,12 @@ static void a_proxy_asks_a_store(void) {
 }
 
 int main(void) {
-    CHECK_STATUS(quorate_revision_store_of_version(NULL, 3, &store), QUORATE_ERR_INVALID_ARGUMENT);
-    OK(quorate_revision_store_of_version(NULL, 6, &store));
+    quorate_revision_config config;
+    OK(quorate_revision_config_init(&config));
+    config.etcd_minor = 3;
+    CHECK_STATUS(quorate_revision_store_new(&config, &store), QUORATE_ERR_INVALID_ARGUMENT);
+    config.etcd_minor = 6;
+    OK(quorate_revision_store_new(&config, &store));
     a_namespace_and_roles_stand_before_a_store();
     a_leader_resumes_and_others_read_what_it_says();
     a_worker_makes_the_ids_of_its_number();

@@ -121,9 +121,9 @@ check header-cxx17 $cxx -std=c++17 -x c++ $warnings -I"$prefix/include" -c "$out
 # The library: its name for the loader, and that nothing else is exported.
 library=$prefix/lib/libquorate.so
 if have readelf && have nm; then
-    check soname bash -c "readelf -d '$library' | tee /dev/stderr | grep -q 'SONAME.*\[libquorate\.so\.0\]'"
-    check links bash -c "test -e '$prefix/lib/libquorate.so.0' && test \"\$(readlink -f '$library')\" = \
-        \"\$(readlink -f '$prefix/lib/libquorate.so.0')\""
+    check soname bash -c "readelf -d '$library' | tee /dev/stderr | grep -q 'SONAME.*\[libquorate\.so\.0\.2\]'"
+    check links bash -c "test -e '$prefix/lib/libquorate.so.0.2' && test \"\$(readlink -f '$library')\" = \
+        \"\$(readlink -f '$prefix/lib/libquorate.so.0.2')\""
     check exports bash -c "nm -D --defined-only '$library' | awk '{print \$NF}' >'$out/exports'
         grep -q '^quorate_resp_decoder_poll\$' '$out/exports' && ! grep -v '^quorate_' '$out/exports'"
     # What the header declares is what the library exports, no more and no less.

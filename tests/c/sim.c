@@ -193,7 +193,7 @@ static void time_travel(void) {
 }
 
 static void check_refused(quorate_sim_world *world, const char *action, quorate_status status, const char *words) {
-    char text[128] = "";
+    char text[1024] = "";
     uint64_t hash = quorate_sim_world_state_hash(world);
     size_t len;
     CHECK_STATUS(quorate_sim_world_act(world, action), status);

@@ -1,5 +1,4 @@
 //! All tests of this folder as one program: it is compiled and linked in a fraction of the time that one for each file takes.
-#![expect(deprecated, reason = "deprecated calls must keep working")]
 
 #[path = "client.rs"]
 mod client;

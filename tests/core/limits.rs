@@ -54,7 +54,11 @@ fn a_members_response_has_at_most_one_gib() {
         "{outputs}"
     );
 
-    let mut proxy = Gateway::of_proxy(proxy::Proxy::new(proxy::Config::new(1)));
+    let mut proxy = Gateway::of_proxy_at(
+        proxy::Proxy::new(proxy::Config::new(1)),
+        "http://proxy",
+        vec!["localhost".into()],
+    );
     let caller = proxy.accept();
     proxy.received(
         caller,

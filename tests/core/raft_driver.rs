@@ -93,7 +93,7 @@ struct Group {
 
 impl Group {
     fn new() -> Self {
-        let node = |id| Node::new(Config::new(id, id), Stored::group(&[1, 2, 3])).unwrap();
+        let node = |id| Node::without_group_id(Config::new(id, id), Stored::group(&[1, 2, 3])).unwrap();
         Self {
             members: (1..=3).map(node).map(Member::new).collect(),
             loses: |_| false,
@@ -212,7 +212,7 @@ fn restart(snapshot: Snapshot, entries: Vec<Entry>, commit: u64, applied: u64) -
         applied,
         ..Stored::default()
     };
-    Node::new(Config::new(1, 1), stored)
+    Node::without_group_id(Config::new(1, 1), stored)
 }
 
 fn lost(context: &[u8]) -> Output {
@@ -293,7 +293,7 @@ fn a_snapshot_may_overtake_entries_that_are_being_applied() {
         group.put(&vec![0; 2 << 20]);
         group.leave_3_behind(|group| {
             group.members.push(Member::new(
-                Node::new(Config::new(4, 4), Stored::group(&[1, 2, 3])).unwrap(),
+                Node::without_group_id(Config::new(4, 4), Stored::group(&[1, 2, 3])).unwrap(),
             ));
             group.tick(1, 1);
             group.change(ConfChangeKind::RemoveNode, 4);
@@ -385,7 +385,7 @@ fn every_member_restarts_from_its_persist_outputs() {
     group.at(3).slow_disk = false;
     group.put(b"a");
     for member in &group.members {
-        let node = Node::new(Config::new(member.node.id(), 7), member.written()).unwrap();
+        let node = Node::without_group_id(Config::new(member.node.id(), 7), member.written()).unwrap();
         assert_eq!(
             (voters(&node), node.hard_state()),
             (vec![1, 2, 3], member.node.hard_state())
@@ -396,14 +396,14 @@ fn every_member_restarts_from_its_persist_outputs() {
             hard_state: HardState::default(),
             ..member.written()
         };
-        let refused = Node::new(Config::new(member.node.id(), 7), forgetful).unwrap_err();
+        let refused = Node::without_group_id(Config::new(member.node.id(), 7), forgetful).unwrap_err();
         assert!(refused.to_string().contains("no hard state"), "{refused}");
     }
 }
 
 #[test]
 fn a_group_that_starts_from_a_later_snapshot_never_goes_back_in_term() {
-    let node = Node::new(Config::new(1, 1), Stored::snapshot(snapshot(50, 7, &[1]))).unwrap();
+    let node = Node::without_group_id(Config::new(1, 1), Stored::snapshot(snapshot(50, 7, &[1]))).unwrap();
     assert_eq!(node.term(), 7);
 }
 
@@ -425,7 +425,10 @@ fn members_are_never_guessed() {
         applied: 3,
         ..Stored::snapshot(snapshot(8, 2, &[1, 4]))
     };
-    assert_eq!(voters(&Node::new(Config::new(1, 1), stored).unwrap()), [1, 4]);
+    assert_eq!(
+        voters(&Node::without_group_id(Config::new(1, 1), stored).unwrap()),
+        [1, 4]
+    );
 }
 
 #[test]
@@ -499,7 +502,12 @@ fn a_membership_change_that_would_be_dropped_is_refused() {
     let mut group = Group::led_by_1();
     let leader = group.node(1);
     let refusal = leader.propose_conf_change(&ConfChangeV2::leave_joint());
-    assert_eq!(refusal, Err(Error::ConfChangeDropped(ConfChangeRefusal::NotJoint)));
+    assert_eq!(
+        refusal,
+        Err(Error::ProposalDropped(quorate::raft::Dropped::ConfChange(
+            ConfChangeRefusal::NotJoint
+        )))
+    );
     let changes = (1..=3)
         .flat_map(|id| change(ConfChangeKind::RemoveNode, id).changes)
         .collect();
@@ -584,7 +592,7 @@ fn the_last_member_learns_that_a_removed_leader_is_gone() {
             pre_vote: true,
             ..Config::new(id, id)
         };
-        let member = |id| Member::new(Node::new(config(id), Stored::group(&[1, 2])).unwrap());
+        let member = |id| Member::new(Node::without_group_id(config(id), Stored::group(&[1, 2])).unwrap());
         let mut group = Group {
             members: vec![member(1), member(2)],
             loses: |_| false,
@@ -618,7 +626,7 @@ fn a_removed_leader_answers_a_candidate_of_an_earlier_term() {
         step_down_on_removal: true,
         ..Config::new(id, id)
     };
-    let member = |id| Member::new(Node::new(config(id), Stored::group(&[1, 2])).unwrap());
+    let member = |id| Member::new(Node::without_group_id(config(id), Stored::group(&[1, 2])).unwrap());
     let mut group = Group {
         members: vec![member(1), member(2)],
         loses: |message| message.to == 2 && message.commit > 2,
@@ -697,7 +705,7 @@ fn a_read_ends_when_the_leader_becomes_the_only_voter() {
 
 #[test]
 fn a_member_that_lacks_the_group_id_says_so_and_does_not_answer() {
-    let mut member = Member::new(Node::new(Config::new(3, 3), Stored::group(&[1, 2, 3])).unwrap());
+    let mut member = Member::new(Node::without_group_id(Config::new(3, 3), Stored::group(&[1, 2, 3])).unwrap());
     let append = Message {
         from: 1,
         term: 7_000_000_002,

@@ -14,7 +14,7 @@ use quorate::raft::{
 fn with(change: impl FnOnce(&mut Config), stored: Stored) -> Node {
     let mut config = config(1);
     change(&mut config);
-    Node::new(config, stored).unwrap()
+    Node::without_group_id(config, stored).unwrap()
 }
 
 fn leading(count: u64, change: impl FnOnce(&mut Config)) -> Node {
@@ -303,7 +303,11 @@ fn a_restarted_node_keeps_its_term_vote_and_log() {
 
 #[test]
 fn inconsistent_storage_and_invalid_settings_are_rejected() {
-    let code = |stored: Stored| Node::new(config(1), stored).map(drop).map_err(|error| error.code());
+    let code = |stored: Stored| {
+        Node::without_group_id(config(1), stored)
+            .map(drop)
+            .map_err(|error| error.code())
+    };
     let refused = Err("invalid_stored");
     assert_eq!(code(stored(3, hard(1, 0, 5), &[1, 1])), refused);
     assert_eq!(
@@ -321,7 +325,7 @@ fn inconsistent_storage_and_invalid_settings_are_rejected() {
         let mut config = config(1);
         change(&mut config);
         assert_eq!(config.validate(), Err(expected));
-        let refused = Node::new(config, empty_log(1)).map(drop);
+        let refused = Node::without_group_id(config, empty_log(1)).map(drop);
         assert_eq!(refused, Err(Error::Config(expected)));
     };
     wrong(|config| config.id = 0, ConfigError::Id);

@@ -390,7 +390,7 @@ proptest! {
 
     #[test]
     fn a_node_never_panics(config in config(), stored in stored(), inputs in prop::collection::vec(input(), 0..120)) {
-        let Ok(mut node) = Node::new(config, stored) else { return Ok(()) };
+        let Ok(mut node) = Node::without_group_id(config, stored) else { return Ok(()) };
         let mut pending = Pending::default();
         let mut before = node.status();
         for (place, input) in inputs.into_iter().enumerate() {
@@ -425,7 +425,7 @@ proptest! {
         changes in prop::collection::vec((any::<prop::sample::Index>(), forgery()), 1..4),
         after in prop::collection::vec(input(), 0..40),
     ) {
-        let Ok(mut node) = Node::new(config, stored) else { return Ok(()) };
+        let Ok(mut node) = Node::without_group_id(config, stored) else { return Ok(()) };
         let mut pending = Pending::default();
         for input in before {
             let _ = tell(&mut node, &mut pending, input);

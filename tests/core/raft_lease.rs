@@ -21,7 +21,7 @@ fn start(id: u64, stored: Stored) -> Node {
         read_only: ReadOnly::LeaseBased,
         ..Config::new(id, id)
     };
-    Node::new(config, stored).unwrap()
+    Node::without_group_id(config, stored).unwrap()
 }
 
 impl Group {

@@ -62,7 +62,7 @@ fn a_node_starts_as_follower() {
 fn a_leader_sends_heartbeats() {
     let mut config = config(1);
     config.heartbeat_tick = 3;
-    let mut node = Node::new(config, empty_log(3)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
     lead_and_commit(&mut node);
     for _ in 0..2 {
         node.tick().unwrap();
@@ -207,7 +207,7 @@ fn a_candidate_falls_back_for_a_legitimate_leader() {
 fn seeded(seed: u64) -> Node {
     let mut config = config(1);
     config.seed = seed;
-    Node::new(config, empty_log(3)).unwrap()
+    Node::without_group_id(config, empty_log(3)).unwrap()
 }
 
 /// All timeouts from the least to twice as many, less one, and no other.
@@ -414,8 +414,8 @@ fn a_leader_repairs_divergent_follower_logs() {
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
     for log in cases {
-        let leading = Node::new(config(1), stored(3, hard(8, 0, 10), &leader)).unwrap();
-        let following = Node::new(config(2), stored(3, hard(7, 0, 0), log)).unwrap();
+        let leading = Node::without_group_id(config(1), stored(3, hard(8, 0, 10), &leader)).unwrap();
+        let following = Node::without_group_id(config(2), stored(3, hard(7, 0, 0), log)).unwrap();
         let mut group = Group::of([leading, following]);
         group.campaign(1);
         // The second node may be ahead of the first, so it takes the vote of the third, which says nothing else.

@@ -141,7 +141,7 @@ fn rule_05_candidates_are_ignored_while_the_leader_has_a_lease() {
     for kind in [MessageKind::Vote, MessageKind::PreVote] {
         let mut config = config(1);
         config.check_quorum = true;
-        let mut node = Node::new(config, empty_log(3)).unwrap();
+        let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
         node.step(append(2, 1, (0, 0), vec![], 0)).unwrap();
         work(&mut node);
         // It stands for election later than the lease ends.
@@ -179,7 +179,7 @@ fn rule_06_a_stale_leader_is_answered_with_the_current_term() {
     let answers = |check_quorum, pre_vote, message: Message| {
         let mut config = config(1);
         (config.check_quorum, config.pre_vote) = (check_quorum, pre_vote);
-        let mut node = Node::new(config, stored(3, hard(5, 0, 0), &[])).unwrap();
+        let mut node = Node::without_group_id(config, stored(3, hard(5, 0, 0), &[])).unwrap();
         node.step(message).unwrap();
         let sent = work(&mut node).sent;
         sent.into_iter()
@@ -202,7 +202,7 @@ fn rule_06_a_stale_leader_is_answered_with_the_current_term() {
 fn pre_candidate(count: u64) -> Node {
     let mut config = config(1);
     config.pre_vote = true;
-    let mut node = Node::new(config, stored(count, hard(1, 0, 0), &[])).unwrap();
+    let mut node = Node::without_group_id(config, stored(count, hard(1, 0, 0), &[])).unwrap();
     node.campaign().unwrap();
     work(&mut node);
     assert_eq!(
@@ -318,7 +318,7 @@ fn rule_10_a_node_does_not_campaign_with_an_unapplied_membership_change() {
 fn rule_11_timeout_now_starts_an_election_without_pre_vote() {
     let mut config = config(1);
     config.pre_vote = true;
-    let mut node = Node::new(config, stored(3, hard(1, 0, 0), &[])).unwrap();
+    let mut node = Node::without_group_id(config, stored(3, hard(1, 0, 0), &[])).unwrap();
     node.step(message(MessageKind::TimeoutNow, 2, 1)).unwrap();
     let done = work(&mut node);
     assert_eq!(done.kinds(), [(2, MessageKind::Vote), (3, MessageKind::Vote)]);
@@ -334,7 +334,7 @@ fn rule_11_timeout_now_starts_an_election_without_pre_vote() {
 fn rule_12_a_new_term_resets_votes_progress_and_transfers() {
     let mut config = config(1);
     config.max_uncommitted_size = 10;
-    let mut node = Node::new(config, empty_log(3)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
     lead_and_commit(&mut node);
     node.propose(&b"0123456789"[..]).unwrap();
     work(&mut node);
@@ -435,8 +435,8 @@ fn rule_14_a_follower_commits_only_up_to_the_last_index_of_an_append() {
 /// How many messages it takes a new leader to find out where a follower's log parts from its own.
 fn probes(leader: &[u64], follower: &[u64]) -> usize {
     let term = leader.iter().chain(follower).max().unwrap() + 1;
-    let mut leading = Node::new(config(1), stored(2, hard(term, 0, 0), leader)).unwrap();
-    let mut following = Node::new(config(2), stored(2, hard(term, 0, 0), follower)).unwrap();
+    let mut leading = Node::without_group_id(config(1), stored(2, hard(term, 0, 0), leader)).unwrap();
+    let mut following = Node::without_group_id(config(2), stored(2, hard(term, 0, 0), follower)).unwrap();
     let mut messages = lead(&mut leading).sent;
     for count in 1.. {
         for message in messages.drain(..) {
@@ -588,7 +588,7 @@ fn rule_18_a_snapshot_is_sent_only_to_recently_active_members() {
     // A member that was not heard of since the last quorum check gets none, until it says something.
     let mut config = config(1);
     config.check_quorum = true;
-    let mut node = Node::new(config, empty_log(3)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
     lead_and_commit(&mut node);
     node.propose(&b"x"[..]).unwrap();
     work(&mut node);

@@ -13,7 +13,7 @@ use quorate::raft::{
 
 /// Three members of a new group, and what they have done when the first leads.
 fn new_group() -> Group {
-    let founded = |id| Node::new(config(id), Stored::group(&voters(3))).unwrap();
+    let founded = |id| Node::without_group_id(config(id), Stored::group(&voters(3))).unwrap();
     let mut group = Group::of(voters(3).into_iter().map(founded));
     group.campaign(1);
     group
@@ -44,7 +44,9 @@ fn a_group_begins_with_a_snapshot_that_names_its_voters() {
 fn a_member_that_joins_starts_from_nothing() {
     let mut group = new_group();
     group.propose(1, "before");
-    group.nodes.insert(4, Node::new(config(4), Stored::default()).unwrap());
+    group
+        .nodes
+        .insert(4, Node::without_group_id(config(4), Stored::default()).unwrap());
     // Alone it does nothing, however long it waits.
     group.tick(4, 10 * ELECTION);
     assert_eq!(group.status(4).hard_state, hard(0, 0, 0));
@@ -98,7 +100,9 @@ fn a_leader_requests_a_snapshot_that_includes_the_new_member() {
 fn a_group_may_begin_with_an_empty_log() {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.nodes.insert(4, Node::new(config(4), empty_log(3)).unwrap());
+    group
+        .nodes
+        .insert(4, Node::without_group_id(config(4), empty_log(3)).unwrap());
     group.node(1).propose_conf_change(&change(&[(ADD, 4)])).unwrap();
     group.settle();
     group.tick(1, 2);
@@ -120,7 +124,7 @@ fn a_node_recovers_from_a_crash_between_a_snapshot_and_its_hard_state() {
     node.step(append(2, 3, (3, 9), vec![], 9)).unwrap();
     assert_eq!(work(&mut node).applied.len(), 1);
     // What lies beyond the log cannot be made up for.
-    let lost = Node::new(config(1), torn(hard(3, 0, 10), &[3]));
+    let lost = Node::without_group_id(config(1), torn(hard(3, 0, 10), &[3]));
     assert_eq!(lost.map(drop).map_err(|error| error.code()), Err("invalid_stored"));
 }
 
@@ -299,7 +303,7 @@ fn rule_24_only_one_membership_change_may_be_pending() {
     // Somebody above may know better.
     let mut config = config(1);
     config.disable_conf_change_validation = true;
-    let mut node = Node::new(config, empty_log(3)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
     lead_and_commit(&mut node);
     for _ in 0..2 {
         assert_eq!(proposed(&mut node, &change(&[(ADD, 4)])), EntryKind::ConfChangeV2);
@@ -344,7 +348,7 @@ fn rule_25_the_leader_leaves_a_joint_configuration_by_itself() {
 fn rule_26_a_new_member_is_active_and_probed_from_the_end() {
     let mut config = config(1);
     config.check_quorum = true;
-    let mut node = Node::new(config, empty_log(1)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(1)).unwrap();
     lead(&mut node);
     for _ in 0..4 {
         node.propose(&b"x"[..]).unwrap();
@@ -404,7 +408,7 @@ fn rule_27_a_membership_change_updates_commit_replication_and_leadership_at_once
     for step_down in [false, true] {
         let mut config = config(1);
         config.step_down_on_removal = step_down;
-        let mut node = Node::new(config, empty_log(3)).unwrap();
+        let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
         lead_and_commit(&mut node);
         node.propose_conf_change(&change(&[(REMOVE, 1)])).unwrap();
         node.propose(&b"pipelined"[..]).unwrap();
@@ -471,7 +475,7 @@ fn rule_28_a_simple_change_moves_one_voter() {
         auto_leave: true,
     };
     assert_eq!(state, joint);
-    let restarted = Node::new(
+    let restarted = Node::without_group_id(
         config(1),
         Stored {
             conf_state: joint,
@@ -644,7 +648,7 @@ fn rule_32_a_leader_transfer_is_aborted_after_one_election_timeout() {
 fn rule_33_a_leader_that_a_quorum_does_not_answer_steps_down_at_its_term() {
     let mut config = config(1);
     config.check_quorum = true;
-    let mut node = Node::new(config, empty_log(5)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(5)).unwrap();
     lead_and_commit(&mut node);
     let tick = |node: &mut Node, answering: &[NodeId]| {
         for _ in 0..ELECTION {
@@ -669,7 +673,7 @@ fn rule_33_a_leader_that_a_quorum_does_not_answer_steps_down_at_its_term() {
 fn rule_34_an_empty_proposal_is_never_refused() {
     let mut config = config(1);
     config.max_uncommitted_size = 4;
-    let mut node = Node::new(config, empty_log(3)).unwrap();
+    let mut node = Node::without_group_id(config, empty_log(3)).unwrap();
     lead_and_commit(&mut node);
     // One that is too large is taken when there is no other.
     node.propose(&b"too large"[..]).unwrap();

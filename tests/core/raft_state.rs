@@ -7,7 +7,7 @@ use quorate::raft::{Config, Error, Message, MessageKind, Node, ReadyNode, Stored
 
 /// A state of a node that leads, with something of everything in it.
 fn busy() -> Node {
-    let mut node = Node::new(config(1), Stored::group(&voters(3))).unwrap();
+    let mut node = Node::without_group_id(config(1), Stored::group(&voters(3))).unwrap();
     lead_and_commit(&mut node);
     node.propose(&b"x = 1"[..]).unwrap();
     node.read_index(&b"r"[..]).unwrap();
@@ -21,7 +21,7 @@ fn busy() -> Node {
 /// Recorded once. The same numbers are in the tests of every language.
 #[test]
 fn state_hashes_are_stable() {
-    let mut node = Node::new(Config::new(1, 42), Stored::group(&voters(3))).unwrap();
+    let mut node = Node::without_group_id(Config::new(1, 42), Stored::group(&voters(3))).unwrap();
     let mut hashes = vec![node.state_hash()];
     node.campaign().unwrap();
     hashes.push(node.state_hash());

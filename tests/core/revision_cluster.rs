@@ -271,7 +271,8 @@ fn a_write_is_resent_only_if_it_surely_did_not_run() {
             1,
         ),
         (status(200, ""), "unknown_outcome", 1),
-        (status(413, "<h1>Too Large</h1>"), "server", 1),
+        (status(413, "<h1>Too Large</h1>"), "request_too_large", 1),
+        (status(404, "<h1>Not Found</h1>"), "invalid_response", 1),
         (
             status(403, r#"{"code":7,"message":"etcdserver: permission denied"}"#),
             "permission_denied",
@@ -803,15 +804,12 @@ fn a_refusal_by_the_gateway_is_final_unless_it_shows_that_grpc_will_work() {
         ("404 page not found", "connection_rejected", "--enable-grpc-gateway"),
         ("CommonName", "unreachable", "CommonName"),
     ];
-    for ((body, code, cause), keeps_streams) in refusals.into_iter().flat_map(|it| [(it, false), (it, true)]) {
+    for (body, code, cause) in refusals {
         let mut rig = Rig::new(move |request| match request.is_grpc {
             true => Reaction::Fail(HttpFailure::Lost),
             false => Reaction::Respond(400, body),
         });
         rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());
-        if keeps_streams {
-            rig.http.keep_streams_open();
-        }
         let error = rig.call(get(false)).0.unwrap_err();
         assert!(error.code() == code && error.to_string().contains(cause), "{error}");
         assert!(rig.sent.iter().filter(|request| request.is_grpc).count() >= 9);

@@ -259,7 +259,7 @@ fn the_size_limit_applies_after_decompression() {
 }
 
 fn grpc_client() -> HttpClient {
-    HttpClient::for_grpc(ClusterClient::new(cluster::Config::new(["member"])).unwrap())
+    HttpClient::new(ClusterClient::with_pools(cluster::Config::new(["member"]), cluster::Protocol::Grpc).unwrap())
 }
 
 /// Runs a client's one call. `answer` gets each of its requests.

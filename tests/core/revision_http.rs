@@ -101,7 +101,11 @@ fn a_proxy_addresses_its_member_and_lists_itself() {
 
 /// Returns a proxy for one member, and the connection on which it has passed on a client's request.
 fn proxying(path: &str, body: &str) -> (Gateway, u32) {
-    let mut gateway = Gateway::of_proxy(Proxy::new(proxy::Config::new(1)));
+    let mut gateway = Gateway::of_proxy_at(
+        Proxy::new(proxy::Config::new(1)),
+        "http://proxy",
+        vec!["localhost".into()],
+    );
     let client = gateway.accept();
     let request = format!("POST {path} HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}", body.len());
     gateway.received(client, request.as_bytes(), 0);
@@ -140,7 +144,11 @@ fn a_proxy_waits_for_a_response_that_is_still_arriving() {
 fn a_proxy_refuses_a_transaction_whose_response_it_could_not_read() {
     let nested = |depth| r#"{"success":[{"request_txn":"#.repeat(depth) + "{}" + &"}]}".repeat(depth);
     proxying("/v3/kv/txn", &nested(40));
-    let mut gateway = Gateway::of_proxy(Proxy::new(proxy::Config::new(1)));
+    let mut gateway = Gateway::of_proxy_at(
+        Proxy::new(proxy::Config::new(1)),
+        "http://proxy",
+        vec!["localhost".into()],
+    );
     let (client, body) = (gateway.accept(), nested(41));
     let request = format!(
         "POST /v3/kv/txn HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}",

@@ -174,7 +174,7 @@ fn the_samples_with_default_settings_are_those_of_today() {
         .masters
         .push(sentinel::MasterConfig::new("m1", "10.0.0.1", 6379, 2));
     let node = node::Node::new(node::Config::new(NodeId::parse(&name).unwrap(), 7000, 1), 0);
-    let raft_node = raft::Node::new(raft::Config::new(1, 1), raft::Stored::group(&[1]));
+    let raft_node = raft::Node::without_group_id(raft::Config::new(1, 1), raft::Stored::group(&[1]));
     for (kind, state) in [
         ("node", Saved::state(&node.unwrap())),
         ("raft_node", raft_node.unwrap().state()),

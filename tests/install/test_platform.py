@@ -72,7 +72,7 @@ if SYSTEM == "linux":
 if SYSTEM == "macos":
 
     def test_dylib_has_a_relative_install_name(c):
-        assert b"@rpath/libquorate.0.dylib\0" in (c / SHARED).read_bytes()[:8192]
+        assert b"@rpath/libquorate.0.2.dylib\0" in (c / SHARED).read_bytes()[:8192]
 
     def test_macos_11_is_enough(c, quorate):
         # LC_BUILD_VERSION: the command, its size, the platform and the minimum version.

@@ -61,13 +61,13 @@ function connected(t, shape) {
   const client = new Client("redis://10.0.0.1", shape);
   t.after(() => client.free());
   client.submit(["PING"], 0);
-  client.drain();
+  client.drainAll();
   client.connected(1, 0);
   for (const replies of ["%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n", "+PONG\r\n"]) {
-    client.drain();
+    client.drainAll();
     client.received(1, Buffer.from(replies), 0);
   }
-  assert.equal(client.drain()[0].kind, "done");
+  assert.equal(client.drainAll()[0].kind, "done");
   return client;
 }
 
@@ -82,11 +82,11 @@ for (const shape of SHAPES) {
         replies.map(() => ["GET", "key"]),
         0,
       );
-      client.drain();
+      client.drainAll();
       client.received(1, bytes, 0);
       decoder.feed(bytes);
       assert.deepEqual(
-        client.drain().map(({ reply }) => reply),
+        client.drainAll().map(({ reply }) => reply),
         decoder.pollAll(),
         `seed ${seed}`,
       );
@@ -96,7 +96,7 @@ for (const shape of SHAPES) {
 
 test("commands are sent as encodeCommand writes them", (t) => {
   const client = connected(t, {});
-  const sent = () => Buffer.concat(client.drain().map(({ bytes }) => bytes));
+  const sent = () => Buffer.concat(client.drainAll().map(({ bytes }) => bytes));
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { command } = generator(seed);
     const [one, ...more] = [command(), command(), command()];

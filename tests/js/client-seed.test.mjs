@@ -9,13 +9,13 @@ const MAP = `*2\r\n${range(0, 8191, "a")}${range(8192, 16383, "b")}`;
 function chosenNode() {
   const client = new Client("redis-cluster://seed:1");
   client.subscribe("news", 0);
-  const [{ link }] = client.drain();
+  const [{ link }] = client.drainAll();
   client.connected(link, 0);
   for (const replies of ["%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n", MAP]) {
-    client.drain();
+    client.drainAll();
     client.received(link, new TextEncoder().encode(replies), 0);
   }
-  const { host } = client.drain().find(({ kind }) => kind === "connect");
+  const { host } = client.drainAll().find(({ kind }) => kind === "connect");
   client.free();
   return host;
 }

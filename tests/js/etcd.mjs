@@ -8,7 +8,7 @@ export class Etcd {
   clients = [];
 
   constructor() {
-    this.store.setPrimary(true, 0);
+    this.store.setPrimary(true, { now: 0 });
   }
 
   /** Lets clients do what they want until nothing happens. What they said. */
@@ -31,7 +31,7 @@ export class Etcd {
       for (const told of this.store.drain()) {
         busy = true;
         if (told.kind === "news") this.clients[told.stream].watched(told.response, this.now);
-        else this.store.leaseRevoke({ ID: told.id });
+        else this.store.leaseRevoke(told.id);
       }
     }
     return said;

@@ -12,7 +12,7 @@ test("a deep or cyclic transaction is refused", () => {
   cyclic.success.push({ request_txn: cyclic });
   const store = new Store();
   for (const request of [deep, cyclic])
-    assert.throws(() => store.txn(request), { code: "too_many_ops", message: /deeper than 50/u });
+    assert.throws(() => store.apply({ txn: request }), { code: "too_many_ops", message: /deeper than 50/u });
   const nested = (levels) => (levels === 1 ? {} : { success: [{ request_txn: nested(levels - 1) }] });
   assert.equal(store.txn(nested(50)).succeeded, true);
   assert.throws(() => store.txn(nested(51)), { code: "too_many_ops" });

@@ -106,7 +106,7 @@ test("nodes and worlds give their memory back, and a node that runs on keeps no 
       const { World } = await import("quorate/sim");
       const size = async () => { await settle(); return memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0) + process.memoryUsage().arrayBuffers; };
       const lead = () => {
-        const node = new Node({ id: 1, seed: 1 }, Stored.group([1]));
+        const node = new Node({ id: 1, seed: 1 }, Stored.group([1]), { groupId: undefined });
         node.campaign();
         work(node);
         return node;
@@ -121,7 +121,7 @@ test("nodes and worlds give their memory back, and a node that runs on keeps no 
         { const object = lead(); object.propose("x".repeat(50_000)); work(object); const copy = object.clone(); ${how.replace("object", "copy")} ${how} }
         { const object = new ReadyNode({ id: 1, seed: 1 }, Stored.group([1])); object.campaign(); while (object.hasReady) { object.ready(); object.advance(); } ${how} }
         { const object = new World("raft", { nodes: 3 }); object.runFor(500_000); object.view(); ${how} }
-        try { new Node({ id: 0, seed: 1 }, {}); } catch {}
+        try { new Node({ id: 0, seed: 1 }, {}, { groupId: undefined }); } catch {}
       };
       const batch = async () => { for (let i = 0; i < 100; i += 1) round(); await settle(); };
       await batch(); await batch();
@@ -230,19 +230,19 @@ test("stores and clients of etcd give their memory back, and a store that is com
       const long = "x".repeat(20_000);
       const state = new Mutex("m", 1).state();
       const answered = (store, client) => {
-        for (const { kind, id, path, body } of client.drain()) if (kind === "call") client.answer(id, store.serve(path, body).body, 0);
+        for (const { kind, id, path, body } of client.drainAll()) if (kind === "call") client.answer(id, store.serve(path, body).body, 0);
         return client;
       };
       const round = () => {
         const store = new Store();
-        store.put({ key: "k", value: long });
-        { const object = store.clone(); object.put({ key: "k", value: long }); object.restore(store.snapshot()); ${how} }
+        store.put("k", long);
+        { const object = store.clone(); object.put("k", long); object.restore(store.snapshot()); ${how} }
         { const object = answered(store, new WatchCache({ key: "k" })); object.drain(); object.range({ key: "k" }); ${how} }
         { const object = new Mutex(long, 1); object.lock(); const copy = object.clone(); ${how.replace("object", "copy")} ${how} }
         { const object = Client.fromState(state); ${how} }
         { const object = new Stm(); object.write("k", long); object.commit(); object.drain(); ${how} }
         { const object = new Fence(); object.admit(1); ${how} }
-        { const object = store; try { object.put({ key: "" }); } catch {} ${how} }
+        { const object = store; try { object.put(""); } catch {} ${how} }
       };
       const batch = async () => { for (let i = 0; i < 100; i += 1) round(); await settle(); };
       await batch(); await batch();
@@ -250,8 +250,8 @@ test("stores and clients of etcd give their memory back, and a store that is com
       for (let i = 0; i < 3; i += 1) await batch();
       const after = await size();
       const store = new Store();
-      store.watch(1, { key: "k", prev_kv: true });
-      const on = (count) => { for (let i = 0; i < count; i += 1) { const { header } = store.put({ key: "k", value: "x".repeat(900) }); store.drain(); store.compact({ revision: header.revision }); } };
+      store.watch(1, "k", { prevKv: true });
+      const on = (count) => { for (let i = 0; i < count; i += 1) { const { header } = store.put("k", "x".repeat(900)); store.drain(); store.compact(header.revision); } };
       on(2000);
       const start = await size();
       on(5_000);

@@ -139,7 +139,7 @@ test("a refused call leaves the encoder as it was", () => {
   assert.equal(Buffer.from(encoder.take()).toString(), "*3\r\n:1\r\n*1\r\n_\r\n$1\r\nx\r\n");
   const cycle = [];
   cycle.push({ cycle });
-  assert.throws(() => q.encode(cycle), { code: "cyclic_value" });
+  assert.throws(() => q.encode(cycle), { code: "circular_reference" });
   const twice = [1];
   assert.equal(Buffer.from(q.encode([twice, twice])).toString(), "*2\r\n*1\r\n:1\r\n*1\r\n:1\r\n");
   encoder.protocol = 2;

@@ -9,11 +9,11 @@ const lastWord = (bytes) => new TextDecoder().decode(bytes).split("\r\n").at(-2)
 function sentByClient(number) {
   const client = new Client("redis://127.0.0.1");
   client.submit(["ECHO", number], 0);
-  const [{ link }] = client.drain();
+  const [{ link }] = client.drainAll();
   client.connected(link, 0);
-  client.drain();
+  client.drainAll();
   client.received(link, new TextEncoder().encode("%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n"), 0);
-  const [{ bytes }] = client.drain();
+  const [{ bytes }] = client.drainAll();
   client.free();
   return bytes;
 }

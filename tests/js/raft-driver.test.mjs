@@ -22,7 +22,7 @@ function run(node, disk) {
   return others;
 }
 
-function leader(disk, options) {
+function leader(disk, options = { groupId: undefined }) {
   const node = new Node(CONFIG, Stored.group([1]), options);
   node.campaign();
   run(node, disk);
@@ -58,7 +58,7 @@ test("a misnamed or mistyped field of Stored is refused", () => {
       assert.throws(() => new Class(CONFIG, stored), message);
     }
   }
-  assert.equal(new Node(CONFIG, { ...disk, hardState: { ...hardState, rowid: 1 } }).hardState.vote, 1);
+  assert.equal(new Node(CONFIG, { ...disk, hardState: { ...hardState, rowid: 1 } }, { groupId: undefined }).hardState.vote, 1);
 });
 
 test("dropped changes and wrong snapshots throw, and a skipped change is declined", () => {
@@ -73,8 +73,6 @@ test("dropped changes and wrong snapshots throw, and a skipped change is decline
   assert.throws(() => node.proposeConfChange(adding(3)), {
     name: "ProposalDropped",
     refusal: "conf_change_pending",
-    reason: "empty",
-    confChange: "conf_change_pending",
   });
   run(node, disk);
   node.applied(3);

@@ -15,13 +15,13 @@ export class Member {
   constructor(config, stored) {
     this.config = config;
     this.stored = stored;
-    this.node = new Node(config, stored);
+    this.node = new Node(config, stored, { groupId: undefined });
   }
 
   /** As after a crash: of what is stored, and nothing else. */
   restart() {
     this.node.free();
-    this.node = new Node(this.config, this.stored);
+    this.node = new Node(this.config, this.stored, { groupId: undefined });
   }
 
   /** Does what the node says, and gives back what it wants to send. */

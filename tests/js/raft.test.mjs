@@ -240,7 +240,7 @@ test("what a node knows", () => {
 
 test("ids of 64 bits survive", () => {
   const ids = [2n ** 64n - 3n, 2n ** 53n, Number.MAX_SAFE_INTEGER];
-  const node = new Node({ id: ids[0], seed: 2n ** 64n - 1n, trace: true }, Stored.group(ids));
+  const node = new Node({ id: ids[0], seed: 2n ** 64n - 1n, trace: true }, Stored.group(ids), { groupId: undefined });
   node.campaign();
   const outputs = node.drain();
   assert.equal(node.id, ids[0]);
@@ -276,7 +276,7 @@ test("traces say why", () => {
   assert.deepEqual(change, { changes: [{ kind: "add_node", nodeId: 5 }], transition: "auto", context: new Uint8Array(Buffer.from("late")) });
   assert.deepEqual(reason, { kind: "pending", index: 3, applied: 2 });
   assert.deepEqual(config, { incoming: [1, 2, 3], outgoing: [], learners: [], learnersNext: [], autoLeave: false });
-  assert.throws(() => new Node({ id: 1, seed: 1, trace: true }, Stored.group([1, 2])).propose("x"), { reason: "no_leader" });
+  assert.throws(() => new Node({ id: 1, seed: 1, trace: true }, Stored.group([1, 2]), { groupId: undefined }).propose("x"), { refusal: "no_leader" });
 });
 
 test("group commit waits for two groups", () => {
@@ -318,7 +318,7 @@ test("the same inputs lead to the same state, and a clone goes its own way", () 
 
 test("a state is the node, and its hash is what it is in every language", () => {
   const hex = (node) => node.stateHash().toString(16).padStart(16, "0");
-  const first = new Node({ id: 1, seed: 42 }, Stored.group([1, 2, 3]));
+  const first = new Node({ id: 1, seed: 42 }, Stored.group([1, 2, 3]), { groupId: undefined });
   const hashes = [hex(first)];
   first.campaign();
   hashes.push(hex(first));
@@ -364,7 +364,7 @@ test("a state is the node, and its hash is what it is in every language", () => 
 });
 
 test("a batch of messages is taken in whatever is wrong with some", () => {
-  const node = new Node({ id: 1, seed: 1 }, Stored.group([1, 2, 3]));
+  const node = new Node({ id: 1, seed: 1 }, Stored.group([1, 2, 3]), { groupId: undefined });
   assert.throws(() => node.stepMany([{ kind: "hup" }, { kind: "heartbeat", to: 1, from: 2, term: 5 }]), { name: "LocalMessage", code: "local_message", messageKind: "hup" });
   assert.equal(node.lead, 2);
   node.stepMany(new Set([{ kind: "heartbeat", to: 1, from: 3, term: 6 }]).values());
@@ -372,7 +372,7 @@ test("a batch of messages is taken in whatever is wrong with some", () => {
 });
 
 test("every refusal has its class, its code and its details", () => {
-  const wrong = (config, stored = Stored.group([1])) => () => new Node({ id: 1, seed: 1, ...config }, stored);
+  const wrong = (config, stored = Stored.group([1])) => () => new Node({ id: 1, seed: 1, ...config }, stored, { groupId: undefined });
   assert.throws(wrong({ electionTick: 1 }), { name: "ConfigError", code: "invalid_config" });
   assert.throws(wrong({ id: 0 }), { name: "ConfigError" });
   assert.throws(wrong({ readOnly: "lease_based" }), { name: "ConfigError" });
@@ -380,7 +380,7 @@ test("every refusal has its class, its code and its details", () => {
   assert.throws(wrong({}, { confState: { learners: [1] } }), { name: "MembershipError", code: "removed_all_voters" });
   assert.throws(() => new ReadyNode({ id: 0, seed: 1 }, {}), { name: "ConfigError" });
 
-  const node = new Node({ id: 1, seed: 1, disableProposalForwarding: true, maxUncommittedSize: 4 }, Stored.group([1, 2]));
+  const node = new Node({ id: 1, seed: 1, disableProposalForwarding: true, maxUncommittedSize: 4 }, Stored.group([1, 2]), { groupId: undefined });
   const refuse = (run, expected) =>
     assert.throws(run, (error) => {
       assert.ok(error instanceof raft.RaftError && error instanceof raft.QuorateError && error instanceof Error);
@@ -389,15 +389,15 @@ test("every refusal has its class, its code and its details", () => {
       return true;
     });
   const before = node.stateHash();
-  refuse(() => node.propose("x"), { name: "ProposalDropped", code: "proposal_dropped", reason: "no_leader", nodeId: 0 });
-  refuse(() => node.proposeBatch([]), { reason: "empty" });
+  refuse(() => node.propose("x"), { name: "ProposalDropped", code: "proposal_dropped", refusal: "no_leader", nodeId: 0 });
+  refuse(() => node.proposeBatch([]), { refusal: "empty" });
   refuse(() => node.persisted(1), { name: "UnknownTicket", code: "unknown_ticket", ticket: 1 });
   refuse(() => node.applied(9), { name: "NotApplying", code: "not_applying", index: 9, first: 1, last: 1 });
   refuse(() => node.applyConfChange(ConfChange.leaveJoint()), { name: "MembershipError", code: "not_joint" });
   assert.equal(node.stateHash(), before);
   refuse(() => node.step({ kind: "snap", to: 1, from: 2, term: 2 }), { name: "InvalidMessage", code: "invalid_message", messageKind: "snap" });
   node.step({ kind: "heartbeat", to: 1, from: 2, term: 2 });
-  refuse(() => node.propose("x"), { reason: "not_forwarded", nodeId: 2 });
+  refuse(() => node.propose("x"), { refusal: "not_forwarded", nodeId: 2 });
   // What cannot be: the leader says that something is committed which was never sent.
   refuse(() => {
     node.step({ kind: "heartbeat", to: 1, from: 2, term: 2, commit: 99 });
@@ -409,21 +409,23 @@ test("every refusal has its class, its code and its details", () => {
 
 test("wrong types are refused before anything changes", () => {
   const wrong = { name: "ArgumentError", code: "invalid_argument" };
-  const node = new Node({ id: 1, seed: 1 }, Stored.group([1, 2, 3]));
+  const node = new Node({ id: 1, seed: 1 }, Stored.group([1, 2, 3]), { groupId: undefined });
   const before = node.stateHash();
   const calls = [
     () => new Node(),
-    () => new Node(null, {}),
-    () => new Node({ id: 1 }, {}),
+    () => new Node({ id: 1, seed: 1 }, {}),
+    () => new Node({ id: 1, seed: 1 }, {}, {}),
+    () => new Node(null, {}, { groupId: undefined }),
+    () => new Node({ id: 1 }, {}, { groupId: undefined }),
     () => new Node({ id: 1, seed: 1 }),
-    () => new Node({ id: 1, seed: 1, election_tick: 3 }, {}),
+    () => new Node({ id: 1, seed: 1, election_tick: 3 }, {}, { groupId: undefined }),
     () => new Node({ id: "1", seed: 1 }, {}),
-    () => new Node({ id: 1, seed: -1 }, {}),
-    () => new Node({ id: 2n ** 64n, seed: 1 }, {}),
-    () => new Node({ id: 1, seed: 1, preVote: 1 }, {}),
-    () => new Node({ id: 1, seed: 1, readOnly: "fast" }, {}),
-    () => new Node({ id: 1, seed: 1 }, { entries: 5 }),
-    () => new Node({ id: 1, seed: 1 }, { entries: [{ term: 1, index: 1.5 }] }),
+    () => new Node({ id: 1, seed: -1 }, {}, { groupId: undefined }),
+    () => new Node({ id: 2n ** 64n, seed: 1 }, {}, { groupId: undefined }),
+    () => new Node({ id: 1, seed: 1, preVote: 1 }, {}, { groupId: undefined }),
+    () => new Node({ id: 1, seed: 1, readOnly: "fast" }, {}, { groupId: undefined }),
+    () => new Node({ id: 1, seed: 1 }, { entries: 5 }, { groupId: undefined }),
+    () => new Node({ id: 1, seed: 1 }, { entries: [{ term: 1, index: 1.5 }] }, { groupId: undefined }),
     () => node.step(),
     () => node.step({}),
     () => node.step({ kind: "append" }),
@@ -469,12 +471,12 @@ test("wrong types are refused before anything changes", () => {
   const own = new Error("own");
   assert.throws(() => node.step({ get kind() { throw own; } }), own);
   assert.throws(() => node.proposeBatch((function* () { yield "a"; throw own; })()), own);
-  assert.throws(() => new Node({ id: 1, seed: 1, get trace() { throw own; } }, {}), own);
+  assert.throws(() => new Node({ id: 1, seed: 1, get trace() { throw own; } }, {}, { groupId: undefined }), own);
   assert.equal(node.stateHash(), before);
 });
 
 test("use after free says which object was freed", () => {
-  const node = new Node({ id: 1, seed: 1 }, Stored.group([1]));
+  const node = new Node({ id: 1, seed: 1 }, Stored.group([1]), { groupId: undefined });
   const ready = new ReadyNode({ id: 1, seed: 1 }, Stored.group([1]));
   for (const [object, name, calls] of [
     [node, "Node", [(n) => n.poll(), (n) => n.drain(), (n) => n.tick(), (n) => n.step({ kind: "app" }), (n) => n.propose("x"), (n) => n.status(), (n) => n.id, (n) => n.role, (n) => n.clone(), (n) => n.state(), (n) => n.stateHash()]],
@@ -484,7 +486,7 @@ test("use after free says which object was freed", () => {
     object.free();
     for (const call of calls) assert.throws(() => call(object), (error) => error instanceof raft.FreedError && error.code === "freed" && error.message.includes(`this ${name} `), String(call));
   }
-  const other = new Node({ id: 1, seed: 1 }, Stored.group([1]));
+  const other = new Node({ id: 1, seed: 1 }, Stored.group([1]), { groupId: undefined });
   other[Symbol.dispose]?.();
   if (Symbol.dispose) assert.throws(() => other.tick(), { code: "freed" });
 });

@@ -26,13 +26,13 @@ test("a namespace and roles stand before a store", () => {
   Auth.fromState(auth.state()).check("ada", path, tenant.request(path, body), store);
   assert.throws(() => auth.check("ada", path, body, store), { code: "permission_denied" });
   assert.throws(() => auth.revokePermission("r", "t/"), { code: "permission_not_granted" });
-  store.put({ key: "t/a" });
+  store.put("t/a");
   assert.equal(JSON.parse(tenant.response(path, store.serve(path, tenant.request(path, body), 0).body)).prev_kv.key, btoa("a"));
 });
 
 test("ranges are read and deleted, caches refreshed, and fences and leases written down", () => {
   const [store, stm, cache, fence] = [new Store({ profile: "v3_6" }), new Stm(), new WatchCache({ key: "a" }), new Fence()];
-  store.put({ key: "a", value: "é" });
+  store.put("a", "é");
   assert.equal(stm.readRange("a", "c"), undefined);
   run(store, stm);
   assert.deepEqual(stm.readRange("a", "c").map(({ key, value }) => [text(key), text(value)]), [["a", "é"]]);
@@ -58,7 +58,7 @@ test("a worker makes the ids of its number", () => {
 });
 
 test("a proxy passes over a member that is down, and asks a store", () => {
-  const [proxy, member] = [Gateway.ofProxy(2), Gateway.ofStore(new Store({ profile: "v3_5" }), "")];
+  const [proxy, member] = [Gateway.ofProxyAt("http://proxy", ["http://a", "http://b"]), Gateway.ofStore(new Store({ profile: "v3_5" }), "")];
   proxy.received(proxy.accept(), "GET /version HTTP/1.1\r\n\r\n", 0);
   proxy.closed(proxy.drain()[0].link, 0);
   const [second] = proxy.drain();

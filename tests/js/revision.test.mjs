@@ -15,41 +15,41 @@ const refused = (code, grpcCode, run, type = api.RevisionError) => assert.throws
 
 test("a store answers with etcd's messages", () => {
   const store = new Store();
-  assert.deepEqual(store.put({ key: "a", value: "1" }), { header: header(2), prev_kv: null });
-  assert.deepEqual(store.put({ key: bytes("a"), value: "2", prev_kv: true }), { header: header(3), prev_kv: kv("a", 2, 2, 1, "1") });
-  assert.deepEqual(store.range({ key: "a", range_end: "\0", revision: 2 }), { header: header(3), kvs: [kv("a", 2, 2, 1, "1")], more: false, count: 1 });
-  assert.deepEqual([store.get("a"), store.get("a", 2), store.get("b")], [bytes("2"), bytes("1"), undefined]);
-  assert.deepEqual(store.deleteRange({ key: "a", range_end: prefixEnd("a") }), { header: header(4), deleted: 1, prev_kvs: [] });
+  assert.deepEqual(store.put("a", "1"), { header: header(2), prev_kv: null });
+  assert.deepEqual(store.put(bytes("a"), "2", { prevKv: true }), { header: header(3), prev_kv: kv("a", 2, 2, 1, "1") });
+  assert.deepEqual(store.range("a", "\0", { revision: 2 }), { header: header(3), kvs: [kv("a", 2, 2, 1, "1")], more: false, count: 1 });
+  assert.deepEqual([store.get("a"), store.get("a", { revision: 2 }), store.get("b")], [bytes("2"), bytes("1"), undefined]);
+  assert.deepEqual(store.deleteRange("a", prefixEnd("a")), { header: header(4), deleted: 1, prev_kvs: [] });
   assert.deepEqual([store.revision, store.compactRevision, store.size], [4, -1, { versions: 3, keys: 1 }]);
-  store.compact({ revision: 4, physical: true });
+  store.compact(4, { physical: true });
   assert.equal(store.compactRevision, 4);
-  assert.deepEqual(store.leaseGrant({ TTL: 0, ID: 9 }, 0), { header: header(4), ID: 9, TTL: 2 });
+  assert.deepEqual(store.leaseGrant(0, 9, { now: 0 }), { header: header(4), ID: 9, TTL: 2 });
   assert.deepEqual(store.leaseLeases().leases, [{ ID: 9 }]);
-  assert.deepEqual([store.leaseKeepAlive({ ID: 8 }, 0).TTL, store.leaseTimeToLive({ ID: 8 }, 0).TTL], [0, -1]);
+  assert.deepEqual([store.leaseKeepAlive(8, { now: 0 }).TTL, store.leaseTimeToLive(8, { now: 0 }).TTL], [0, -1]);
   assert.equal(store.hashKv().compact_revision, 4);
 });
 
 test("numbers of 64 bits are exact", () => {
   const store = new Store({ clusterId: 2n ** 64n - 1n, profile: "v3_4" });
   for (const id of [1, 127, 128, 2 ** 31, 2 ** 52 + 1, Number.MAX_SAFE_INTEGER, 2n ** 53n, 2n ** 62n + 1n, 2n ** 63n - 1n, -1, -(2n ** 63n)]) {
-    const granted = store.leaseGrant({ TTL: 60, ID: id }, 0);
+    const granted = store.leaseGrant(60, id, { now: 0 });
     assert.deepEqual([granted.ID, granted.header.cluster_id], [id, 2n ** 64n - 1n]);
-    assert.equal(store.leaseTimeToLive({ ID: id }, 0).grantedTTL, 60);
+    assert.equal(store.leaseTimeToLive(id, { now: 0 }).grantedTTL, 60);
   }
 });
 
 test("what is refused says why", () => {
   const store = new Store();
-  refused("empty_key", 3, () => store.put({ key: "" }));
-  refused("future_revision", 11, () => store.range({ key: "a", revision: 9 }));
-  refused("lease_not_found", 5, () => store.leaseRevoke({ ID: 1 }));
+  refused("empty_key", 3, () => store.put(""));
+  refused("future_revision", 11, () => store.range("a", { revision: 9 }));
+  refused("lease_not_found", 5, () => store.leaseRevoke(1));
   for (const [run, message] of [
-    [() => store.put({}), "request.put.key is wanted"],
-    [() => store.put({ key: 1 }), "request.put.key must be a string or a Uint8Array, found number 1"],
-    [() => store.put({ key: "a", valeu: "b" }), /request.put.valeu is no field; there are key, value, lease/],
-    [() => store.range({ key: "a", sort_order: "UP" }), 'request.range.sort_order must be one of NONE, ASCEND, DESCEND, found "UP"'],
-    [() => store.range({ key: "a", revision: 2n ** 63n }), /must be a whole number from -2\^63/],
-    [() => store.range({ key: "a", revision: 1.5 }), /must be a whole number/],
+    [() => store.apply({ put: {} }), "request.put.key is wanted"],
+    [() => store.apply({ put: { key: 1 } }), "request.put.key must be a string or a Uint8Array, found number 1"],
+    [() => store.put("a", { valeu: "b" }), /request.put.valeu is no field; there are key, value, lease/],
+    [() => store.apply({ range: { key: "a", sort_order: "UP" } }), 'request.range.sort_order must be one of NONE, ASCEND, DESCEND, found "UP"'],
+    [() => store.range("a", { revision: 2n ** 63n }), /must be a whole number from -2\^63/],
+    [() => store.range("a", { revision: 1.5 }), /must be a whole number/],
     [() => store.txn({ success: [{ put: {} }] }), /request.txn.success\[0\] must be an object with one of request_range/],
     [() => store.apply({ nothing: {} }), /request must be an object with one of range, put/],
     [() => new Store({ profile: "old" }), /config.profile must be one of latest, v3_4/],
@@ -64,16 +64,16 @@ test("a store takes the arguments of Python's methods", () => {
   const text = (bytes) => new TextDecoder().decode(bytes);
   assert.equal(store.put("k", "old").header.revision, 2);
   assert.equal(text(store.put("k", "new", { prevKv: true }).prev_kv.value), "old");
-  assert.deepEqual([store.get("k", { revision: 2 }), store.get("k", 2), store.get("k", {})].map(text), ["old", "old", "new"]);
-  assert.deepEqual(store.range("a", "z", { keysOnly: true }), store.range({ key: "a", range_end: "z", keys_only: true }));
-  assert.deepEqual(store.range("k", { revision: 2 }), store.range({ key: "k", revision: 2 }));
+  assert.deepEqual([store.get("k", { revision: 2 }), store.get("k", {})].map(text), ["old", "new"]);
+  assert.deepEqual(store.range("a", "z", { keysOnly: true }), store.apply({ range: { key: "a", range_end: "z", keys_only: true } }).range);
+  assert.deepEqual(store.range("k", { revision: 2 }), store.apply({ range: { key: "k", revision: 2 } }).range);
   store.watch(1, "k", { startRevision: 3 });
   assert.deepEqual(store.drain().flatMap(({ response }) => response.events.map(({ kv }) => kv.mod_revision)), [3]);
   store.compact(3);
-  assert.deepEqual([store.compactRevision, store.hashKv(3)], [3, store.hashKv({ revision: 3 })]);
+  assert.deepEqual([store.compactRevision, store.hashKv(3)], [3, store.apply({ hash_kv: { revision: 3 } }).hash_kv]);
   assert.equal(store.txn([{ key: "k", version: 2 }], [{ request_put: { key: "t" } }]).succeeded, true);
   assert.equal(store.range("k", null).count, 1);
-  assert.equal([{ key: "t" }, { key: "u" }].map(store.put, store).length, 2);
+  store.put("u");
   assert.equal(store.deleteRange("a", "z").deleted, 3);
 
   assert.deepEqual([store.leaseGrant(60, { id: 7, now: 0 }).ID, store.leaseGrant(60, 8, { now: 0 }).ID], [7, 8]);
@@ -93,12 +93,10 @@ test("a wrong shape's error shows the right call", () => {
     [() => store.put("k", "v", { value: "w" }), /value is given twice/],
     [() => store.put("k", "v", { now: 1 }), /now is no option/],
     [() => store.get("k", { rev: 2 }), /rev is no option.*store\.get\(key, \{ revision \}\)/],
-    [() => store.put({ key: "k" }, { lease: 7 }), /all the fields itself/],
     [() => store.put("k", "v", { prevKv: true, prev_kv: false }), /prev_kv is given twice/],
     [() => store.put("k", "v", new Map()), /too many/],
     [() => store.txn({}, [{ request_put: { key: "k" } }]), /store\.txn\(/],
     [() => store.leaseRevoke(7, { now: 1 }), /now is no option/],
-    [() => store.leaseGrant({ TTL: 10, now: 0 }), /store\.leaseGrant\(/],
     [() => store.watch("k", { startRevision: 2 }), /store\.watch\(stream/],
     [() => store.setPrimary(true, { now: 0, extra: 1 }), /\{ now, extraMs \}/],
     [() => store.apply({ put: { key: "k" }, range: { key: "k" } }), /found put and range/],
@@ -110,7 +108,7 @@ test("a wrong shape's error shows the right call", () => {
   assert.equal(store.revision, 1);
 });
 
-test("the short form of txn refuses an operand that it would ignore", () => {
+test("txn refuses an operand that it would ignore", () => {
   const store = new Store();
   for (const [compare, message] of [
     [{ key: "k", value: "mine" }, /compare\[0\]\.value needs target: "VALUE"/],
@@ -119,8 +117,7 @@ test("the short form of txn refuses an operand that it would ignore", () => {
     [{ key: "k", target: "CREATE", version: 1n }, /target: "VERSION"/],
   ]) {
     assert.throws(() => store.txn([compare]), { name: "ArgumentError", message });
-    // etcd's own request keeps etcd's meaning.
-    assert.equal(store.txn({ compare: [compare] }).succeeded, true);
+    assert.throws(() => store.txn({ compare: [compare] }), { name: "ArgumentError", message });
   }
   // A lock's guard has every field.
   const guard = { key: "k", target: "CREATE", version: 0, mod_revision: 0n, value: new Uint8Array(0), lease: 0 };
@@ -136,12 +133,12 @@ test("transactions have the gateway's fields", () => {
     failure: [{ request_txn: { failure: [{ request_put: { key: "a" } }] } }, { request_delete_range: { key: "b" } }],
   };
   const range = { header: header(2), kvs: [kv("a", 2, 2, 1, "1")], more: false, count: 1 };
-  assert.deepEqual(store.txn(request), {
+  assert.deepEqual(store.apply({ txn: request }).txn, {
     header: header(2),
     succeeded: true,
     responses: [{ response_put: { header: header(2), prev_kv: null } }, { response_range: range }],
   });
-  assert.deepEqual(store.txn(request).responses, [
+  assert.deepEqual(store.apply({ txn: request }).txn.responses, [
     { response_txn: { header: header(0), succeeded: true, responses: [] } },
     { response_delete_range: { header: header(2), deleted: 0, prev_kvs: [] } },
   ]);
@@ -149,14 +146,14 @@ test("transactions have the gateway's fields", () => {
 
 test("watches begin in the past and go on", () => {
   const store = new Store();
-  store.put({ key: "k/1", value: "a" });
-  store.watch(5, { key: "k/", range_end: prefixEnd("k/"), start_revision: 1, prev_kv: true });
+  store.put("k/1", "a");
+  store.watch(5, "k/", prefixEnd("k/"), { startRevision: 1, prevKv: true });
   const made = store.poll();
   assert.deepEqual([made.kind, made.stream, made.response.created, made.response.watch_id], ["news", 5, true, 0]);
   const told = () => store.drain().flatMap(({ response }) => response.events);
   assert.deepEqual(told(), [{ type: "PUT", kv: kv("k/1", 2, 2, 1, "a"), prev_kv: null }]);
   store.pauseStream(5);
-  store.deleteRange({ key: "k/1" });
+  store.deleteRange("k/1");
   assert.deepEqual(told(), []);
   store.resumeStream(5);
   assert.deepEqual(told(), [{ type: "DELETE", kv: kv("k/1", 0, 3, 0, ""), prev_kv: kv("k/1", 2, 2, 1, "a") }]);
@@ -170,25 +167,24 @@ test("watches begin in the past and go on", () => {
 
 test("a lease ends when the clock says so", () => {
   const store = new Store();
-  store.setPrimary(true, 0);
-  store.leaseGrant({ TTL: 5, ID: 1 }, 0);
-  store.put({ key: "a", lease: 1 });
+  store.setPrimary(true, { now: 0 });
+  store.leaseGrant(5, 1, { now: 0 });
+  store.put("a", { lease: 1 });
   assert.equal(store.nextTickMs, 5000);
   store.tick(5000);
   assert.deepEqual(store.drain(), [{ kind: "lease_ended", id: 1 }]);
-  assert.equal(store.leaseRevoke({ ID: 1 }).header.revision, 3);
+  assert.equal(store.leaseRevoke(1).header.revision, 3);
   assert.equal(store.get("a"), undefined);
 });
 
 test("a store that stands alone ends its leases without being told", () => {
   const store = new Store();
-  store.leaseGrant({ TTL: 5, ID: 7 }, 0);
-  store.put({ key: "lock", lease: 7 });
+  store.leaseGrant(5, 7, { now: 0 });
+  store.put("lock", { lease: 7 });
   store.tick(6000);
-  assert.equal(store.leaseKeepAlive({ ID: 7 }, 6000).TTL, 0);
+  assert.equal(store.leaseKeepAlive(7, { now: 6000 }).TTL, 0);
   assert.deepEqual(store.drain(), [{ kind: "lease_ended", id: 7 }]);
-  refused("lease_exists", 9, () => store.leaseGrant({ TTL: 5, ID: 7 }, 0));
-  assert.throws(() => store.leaseGrant({}, 0), (error) => error instanceof api.ArgumentError && error.message === "request.lease_grant.TTL is wanted");
+  refused("lease_exists", 9, () => store.leaseGrant(5, 7, { now: 0 }));
   const member = new Store();
   member.apply({ lease_grant: { TTL: 5, ID: 7 } });
   member.tick(60_000);
@@ -197,7 +193,7 @@ test("a store that stands alone ends its leases without being told", () => {
 
 test("the gateway reads both names of a field", () => {
   const store = new Store();
-  for (const key of "abc") store.put({ key });
+  for (const key of "abc") store.put(key);
   const ask = (body) => store.serve("/v3/kv/deleterange", body).body;
   assert.equal(ask('{"key": "YQ==", "rangeEnd": "Yw==", "prevKv": null}'), '{"header":{"revision":"5"},"deleted":"2"}');
   assert.equal(ask('{"key": "Yw==", "range_end": null}'), '{"header":{"revision":"6"},"deleted":"1"}');
@@ -208,9 +204,9 @@ test("the gateway reads both names of a field", () => {
 
 test("a store is a value", () => {
   const store = new Store();
-  store.put({ key: "a", value: "1" });
+  store.put("a", "1");
   const branch = store.clone();
-  branch.put({ key: "a", value: "2" });
+  branch.put("a", "2");
   assert.deepEqual([text(store.get("a")), text(branch.get("a"))], ["1", "2"]);
   assert.equal(Store.fromState(store.state()).stateHash(), store.stateHash());
   assert.notEqual(branch.stateHash(), store.stateHash());
@@ -248,7 +244,7 @@ test("of five consumers one consumes, and the next does when it dies", () => {
   assert.deepEqual(said, [{ kind: "held", token: 3, revision: 7 }]);
   fence.admit(3);
   assert.throws(() => fence.admit(2), (error) => error instanceof api.StaleTokenError && error.token === 2 && error.greatest === 3);
-  assert.equal(etcd.store.txn({ compare: [guard], success: [{ request_put: { key: "work" } }] }).succeeded, false);
+  assert.equal(etcd.store.txn([guard], [{ request_put: { key: "work" } }]).succeeded, false);
   locks[0].sessionEnded();
   assert.deepEqual(locks[0].drain(), [{ kind: "failed", code: "session_expired", message: "mutex: session is expired" }]);
 });
@@ -282,7 +278,7 @@ test("a watch asks for a leader", () => {
 
 test("an election is seen by all", () => {
   const etcd = new Etcd();
-  for (const ID of [1, 2]) etcd.store.leaseGrant({ TTL: 60, ID }, 0);
+  for (const ID of [1, 2]) etcd.store.leaseGrant(60, ID, { now: 0 });
   const [observer, first, second] = [new Observer("e"), new Election("e", 1), new Election("e", 2)];
   assert.deepEqual(etcd.run(observer, first, second), [{ kind: "leader", kv: null }]);
   first.campaign("n1");
@@ -301,7 +297,7 @@ test("an election is seen by all", () => {
 
 test("transactions that collide are run again", () => {
   const { store } = new Etcd();
-  store.put({ key: "stock", value: "10" });
+  store.put("stock", "10");
   const take = (stm) => {
     const value = stm.read("stock");
     if (value === undefined) return;
@@ -327,7 +323,7 @@ test("transactions that collide are run again", () => {
 
 test("a watch misses nothing", () => {
   const etcd = new Etcd();
-  etcd.store.put({ key: "k/1", value: "a" });
+  etcd.store.put("k/1", "a");
   const range = { key: "k/", rangeEnd: prefixEnd("k/") };
   const [tracker, cache] = [new WatchTracker(range), new WatchCache(range)];
   const put = { type: "PUT", kv: kv("k/1", 2, 2, 1, "a"), prev_kv: null };
@@ -341,10 +337,10 @@ test("a watch misses nothing", () => {
     etcd.store.closeStream(stream);
     client.watchLost(0);
   }
-  etcd.store.deleteRange({ key: "k/1" });
-  etcd.store.put({ key: "k/2", value: "b" });
-  etcd.store.put({ key: "other" });
-  etcd.store.compact({ revision: 5 });
+  etcd.store.deleteRange("k/1");
+  etcd.store.put("k/2", "b");
+  etcd.store.put("other");
+  etcd.store.compact(5);
   for (const client of etcd.clients) client.tick(100);
   const said = etcd.run();
   assert.equal(said.filter(({ reason }) => reason === "compacted").length, 2);
@@ -353,14 +349,14 @@ test("a watch misses nothing", () => {
 
   assert.deepEqual(cache.range({ key: "k/", range_end: "k0" }).kvs.map(({ key }) => text(key)), ["k/2"]);
   cache.watch(1, { key: "k/2", start_revision: 5 });
-  etcd.store.put({ key: "k/2", value: "c" });
+  etcd.store.put("k/2", "c");
   etcd.run();
   assert.deepEqual(cache.drainWatches().map(({ response }) => response.events.length), [0, 1]);
 });
 
 test("clients are values", () => {
   const etcd = new Etcd();
-  etcd.store.leaseGrant({ TTL: 60, ID: 1 }, 0);
+  etcd.store.leaseGrant(60, 1, { now: 0 });
   const mutex = new Mutex("l", 1);
   mutex.lock();
   const call = mutex.poll();

@@ -68,6 +68,6 @@ test("a pipelined HELLO does not change earlier replies", () => {
 });
 
 test("the defaults of Raft's settings are those of the core", () => {
-  const node = new raft.Node({ id: 1, seed: 1 }, raft.Stored.group([1]));
+  const node = new raft.Node({ id: 1, seed: 1 }, raft.Stored.group([1]), { groupId: undefined });
   assert.deepEqual(Buffer.from(node.state()), sample("defaults/raft_node"));
 });

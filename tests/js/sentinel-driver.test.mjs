@@ -9,25 +9,26 @@ function replies(sentinel, write = "persisted") {
   for (let outputs = sentinel.drain(); outputs.length > 0; outputs = sentinel.drain()) {
     for (const output of outputs) {
       if (output.kind === "persist") sentinel[write](output.ticket);
-      if (output.kind === "reply") found.push([output.client, new TextDecoder().decode(output.bytes), output.close]);
+      if (output.kind === "reply") found.push([output.client, new TextDecoder().decode(output.bytes)]);
+      if (output.kind === "close_client") found.push([output.client, "closed"]);
     }
   }
   return found;
 }
 
 function make(...lines) {
-  const sentinel = new Sentinel({ id: "0".repeat(40), seed: 1 }, ["sentinel monitor m 10.0.0.1 6379 1", ...lines]);
+  const sentinel = new Sentinel({ id: "0".repeat(40), seed: 1 }, { lines: ["sentinel monitor m 10.0.0.1 6379 1", ...lines] });
   replies(sentinel);
   return sentinel;
 }
 
-test("a killed client gets an empty reply that closes it", () => {
+test("a killed client is closed", () => {
   const sentinel = make();
   sentinel.accepted(2, "10.0.0.9:7", 0);
   sentinel.command(1, ["CLIENT", "KILL", "10.0.0.9:7"], 0);
   assert.deepEqual(replies(sentinel), [
-    [2, "", true],
-    [1, "+OK\r\n", undefined],
+    [2, "closed"],
+    [1, "+OK\r\n"],
   ]);
 });
 
@@ -58,6 +59,6 @@ test("a replica keeps the database of its stream", () => {
 
 test("a sentinel takes its lines and the time as options too", () => {
   const [config, lines] = [{ id: "a".repeat(40), seed: 1 }, ["sentinel monitor m 127.0.0.1 6379 2"]];
-  assert.equal(new Sentinel(config, { lines, now: 5 }).stateHash(), new Sentinel(config, lines, 5).stateHash());
+  assert.throws(() => new Sentinel(config, lines, 5), /new Sentinel\(config, \{ lines, now \}\)/);
   assert.throws(() => new Sentinel(config, { line: lines }), /new Sentinel\(config, \{ lines, now \}\)/);
 });

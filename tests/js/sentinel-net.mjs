@@ -200,7 +200,7 @@ export class Seat extends Driver {
   constructor(net, port, { masters, ...config }) {
     super(net, port);
     this.config = { id: String(port).padStart(40, "a"), seed: port, port, masters, ...config };
-    this.machine = new Sentinel(this.config, [], 0);
+    this.machine = new Sentinel(this.config);
     this.tick();
   }
 

@@ -59,7 +59,7 @@ test("three sentinels find each other, elect one leader and promote a replica", 
   assert.ok(counted.votes.find(([id]) => id === counted.winner)[1] >= counted.majority);
   // Who starts again from what it stored knows the same.
   const [seat] = seats;
-  const again = new Sentinel(seat.config, seat.lines, net.now);
+  const again = new Sentinel(seat.config, { lines: seat.lines, now: net.now });
   assert.equal(again.masterAddress("mymaster").port, promoted.port);
   assert.equal(again.currentEpoch, 1);
   assert.equal(again.id, seat.machine.id);
@@ -293,7 +293,7 @@ test("what cannot be is refused", () => {
   code("invalid_config", () => new Sentinel({ id: ID, seed: 1, masters: [{ ...MASTER, downAfter: 0 }] }));
   code("invalid_config", () => new Sentinel({ id: ID, seed: 1, timing: { ping: 0 } }));
   code("invalid_config", () => new Discovery({ name: "x", sentinels: [] }));
-  assert.throws(() => new Sentinel({ id: ID, seed: 1 }, ["# prose", "sentinel monitor"]), (error) => {
+  assert.throws(() => new Sentinel({ id: ID, seed: 1 }, { lines: ["# prose", "sentinel monitor"] }), (error) => {
     assert.ok(error instanceof api.LineError);
     assert.deepEqual([error.name, error.code, error.line, error.text], ["LineError", "invalid_line", 2, "sentinel monitor"]);
     return error.reason.length > 0 && error.message.includes("sentinel monitor");
@@ -309,9 +309,9 @@ test("what cannot be is refused", () => {
     () => new Sentinel({ id: ID, seed: 1, masters: [{ name: "x" }] }),
     () => new Sentinel({ id: ID, seed: 1, masters: {} }),
     () => new Sentinel({ id: ID, seed: 1, trace: "yes" }),
-    () => new Sentinel({ id: ID, seed: 1 }, "sentinel myid"),
-    () => new Sentinel({ id: ID, seed: 1 }, [1]),
-    () => new Sentinel({ id: ID, seed: 1 }, [], 0.5),
+    () => new Sentinel({ id: ID, seed: 1 }, { lines: "sentinel myid" }),
+    () => new Sentinel({ id: ID, seed: 1 }, { lines: [1] }),
+    () => new Sentinel({ id: ID, seed: 1 }, { now: 0.5 }),
     () => Sentinel.fromState("x"),
     () => sentinel.tick("now"),
     () => sentinel.tick(Number.NaN),

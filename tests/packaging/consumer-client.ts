@@ -4,7 +4,7 @@ import { type Message, Redis, type Reply, type Session, connect, createClient } 
 
 const client = new Client("redis://localhost", { maps: "object" });
 const request: number = client.submit(["GET", "a", 1, 2n, new Uint8Array(1)], 0);
-const outputs: ClientOutput[] = client.drain();
+const outputs: ClientOutput[] = client.drainAll();
 for (const output of outputs) {
   if (output.kind === "failed" && output.request === request && output.error instanceof ClientError) console.log(output.error.mayBeDone);
 }
@@ -34,11 +34,11 @@ await redis.zAdd("z", { value: "a", score: 1 }, { nx: true });
 console.log(stored, taken, hash, score.toFixed(), added.toFixed(), replies, mock, watched);
 redis.close();
 
-// This stops compiling if `drain` gets another kind of output.
-for (const output of client.drain()) {
+// This stops compiling if `drainAll` gets another kind of output.
+for (const output of client.drainAll()) {
   switch (output.kind) {
     case "connect": case "send": case "close": case "done": case "failed": case "message":
-    case "interrupted": case "invalidated": case "monitored": case "ended":
+    case "interrupted": case "invalidated": case "monitored": case "ended": case "event": case "credentials_needed":
       break;
     default:
       output satisfies never;

@@ -85,7 +85,7 @@ import * as sim from "quorate/sim";
 import * as simSlim from "quorate/sim/slim";
 
 const config: Config = { id: 2n ** 63n, seed: 1, readOnly: "lease_based", checkQuorum: true, preVote: undefined };
-const node = new Node(config, Stored.group([1, 2n, 3]));
+const node = new Node(config, Stored.group([1, 2n, 3]), { groupId: undefined });
 const stored: Stored = { hardState: { term: 1 }, confState: { voters: [1] }, snapshot: undefined, entries: new Set<EntryInit>([{ term: 1, index: 2 }]), applied: 1 };
 
 /** Every output, taken apart: nothing is left at the end. */
@@ -169,7 +169,7 @@ const result: VoteResult = members.voteResult(new Map([[1, true]]));
 try {
   node.propose("x");
 } catch (error) {
-  if (error instanceof ProposalDropped && error.reason === "not_forwarded") console.log(error.nodeId, error.code);
+  if (error instanceof ProposalDropped && error.refusal === "not_forwarded") console.log(error.nodeId, error.code);
   else if (error instanceof NotApplying) console.log(error.first + error.last);
   else if (error instanceof WireError) console.log(error.offset + 1, error.expected);
 }

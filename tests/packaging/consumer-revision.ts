@@ -15,12 +15,12 @@ const config: Config = { clusterId: 2n ** 64n - 1n, profile: "v3_4" };
 const store = new Store(config);
 const same: slim.Store = store;
 const put: PutRequest = { key: new Uint8Array(1), value: "1", lease: 2n ** 62n };
-const before: KeyValue | null = store.put(put).prev_kv;
+const before: KeyValue | null = store.put(put.key, put.value, { lease: 2n ** 62n }).prev_kv;
 const range: RangeRequest = { key: "k/", range_end: prefixEnd("k/"), sort_order: "DESCEND", sort_target: "MOD" };
-const found: readonly KeyValue[] = store.range(range).kvs;
-const value: Uint8Array | undefined = store.get("k/1", 2);
+const found: readonly KeyValue[] = store.range(range.key, range.range_end, { sortOrder: "DESCEND" }).kvs;
+const value: Uint8Array | undefined = store.get("k/1", { revision: 2 });
 const guard: Compare = { key: "k/1", target: "CREATE", result: "GREATER", create_revision: 1 };
-const done: TxnResponse = store.txn({ compare: [guard], success: [{ request_put: put }, { request_range: range }] });
+const done: TxnResponse = store.txn([guard], [{ request_put: put }, { request_range: range }]);
 const first: PutResponse | undefined = done.responses[0]?.response_put;
 const granted: LeaseResponse | undefined = store.apply({ lease_grant: { TTL: 60 } }, 0).lease_grant;
 const served: Served = store.serve("/v3/kv/range", "{}");
@@ -32,7 +32,7 @@ export function tell(output: StoreOutput): string {
     case "news":
       return output.response.events.map(({ type, kv, prev_kv }) => `${type} ${kv.mod_revision + 1} ${prev_kv?.version}`).join();
     case "lease_ended":
-      return store.leaseRevoke({ ID: output.id }).header.revision.toFixed();
+      return store.leaseRevoke(output.id).header.revision.toFixed();
   }
   const nothing: never = output;
   return nothing;
@@ -104,7 +104,7 @@ slim.initSync(new Uint8Array(0));
 const loaded: Promise<void> = slim.init("revision.wasm");
 
 try {
-  store.compact({ revision: 9 });
+  store.compact(9);
 } catch (error) {
   if (error instanceof StaleTokenError) console.log(error.token + error.greatest);
   else if (error instanceof RevisionError) console.log(error.code, error.grpcCode);
@@ -113,9 +113,9 @@ try {
 // @ts-expect-error: a key is wanted
 store.put({ value: "1" });
 // @ts-expect-error: there is no such order
-store.range({ key: "k", sort_order: "UP" });
+store.range("k", { sortOrder: "UP" });
 // @ts-expect-error: a request is told by its name
-store.txn({ success: [{ put }] });
+store.txn([], [{ put }]);
 // @ts-expect-error: only some outputs have a token
 lock.drain()[0]?.token;
 // @ts-expect-error: a lock rests on a lease
@@ -137,10 +137,4 @@ export type Rest = [
 ];
 export { before, copied, first, found, granted, hash, key, lease, loaded, next, read, same, served, size, value };
 
-class CountingStore extends Store {
-  override txn(request: TxnRequest): TxnResponse {
-    return super.txn(request);
-  }
-}
-[{ success: [] }].map(new CountingStore().txn, store);
 store.put("k", "v", { prevKv: true });

@@ -15,7 +15,7 @@ import * as sim from "quorate/sim";
 const master: MasterConfig = { name: "m", host: "127.0.0.1", port: 6379, quorum: 2, downAfter: undefined, renamedCommands: { CONFIG: "x" } };
 const timing: Timing = { ping: 500 };
 const config: Config = { id: "0".repeat(40), seed: 2n ** 63n, masters: new Set([master]), timing, announceIp: null, profile: "strict" };
-const sentinel = new Sentinel(config, ["sentinel myid x"], 0);
+const sentinel = new Sentinel(config, { lines: ["sentinel myid x"], now: 0 });
 
 /** Every output, taken apart: nothing is left at the end. */
 export function perform(output: Output): string | Uint8Array {
@@ -31,6 +31,8 @@ export function perform(output: Output): string | Uint8Array {
       return output.lines.join("\n");
     case "reply":
       return output.bytes;
+    case "close_client":
+      return output.client.toFixed();
     case "event":
       return `${output.name} ${output.message} ${output.level} ${output.master ?? ""}`;
     case "run_script":

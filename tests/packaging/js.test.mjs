@@ -58,7 +58,7 @@ test("the entries share their classes", () => {
 });
 
 const RAFT = `
-  const node = new Node({ id: 1, seed: 42 }, Stored.group([1]));
+  const node = new Node({ id: 1, seed: 42 }, Stored.group([1]), { groupId: undefined });
   node.campaign();
   for (const output of node.drain()) if (output.kind === "persist") node.persisted(output.ticket);
   const world = new World("raft", { nodes: 3, seed: 7 });
@@ -72,7 +72,7 @@ test("the Raft node and simulated worlds, each by its entry, with or without ini
   assert.equal(run("raft.cjs", `const { Node, Stored } = require("quorate/raft"); const { World } = require("quorate/sim"); ${RAFT}`, "--no-warnings"), RAFT_RESULT);
   const bytes = (name) => `readFileSync(${JSON.stringify(createRequire(import.meta.url).resolve(`quorate/${name}.wasm`))})`;
   const names = `import * as raft from "quorate/raft/slim"; import * as sim from "quorate/sim/slim"; import { readFileSync } from "node:fs"; const { Node, Stored } = raft; const { World } = sim;`;
-  const early = `for (const use of [() => new Node({ id: 1, seed: 1 }, {}), () => raft.Message.decode(new Uint8Array(1)), () => new raft.Members({ voters: [1] }), () => new World(), () => World.fromScript("raft")])
+  const early = `for (const use of [() => new Node({ id: 1, seed: 1 }, {}, { groupId: undefined }), () => raft.Message.decode(new Uint8Array(1)), () => new raft.Members({ voters: [1] }), () => new World(), () => World.fromScript("raft")])
     try { use(); throw new Error(String(use)); } catch (error) { if (!(error instanceof raft.NotInitializedError)) throw error; }`;
   assert.equal(run("raft-slim.mjs", `${names} ${early} raft.initSync(${bytes("raft")}); await sim.init(${bytes("sim")}); ${RAFT}`), RAFT_RESULT);
 });
@@ -121,7 +121,7 @@ test("the cluster's map, router and node, by their entries, with or without init
 
 const REVISION = `
   const store = new Store();
-  store.leaseGrant({ TTL: 60, ID: 1 }, 0);
+  store.leaseGrant(60, 1, { now: 0 });
   const mutex = new Mutex("m", 1);
   mutex.lock();
   for (let output = mutex.poll(); output?.kind === "call"; output = mutex.poll()) mutex.answer(output.id, store.serve(output.path, output.body).body, 0);
@@ -296,7 +296,7 @@ test("where nothing may be compiled while a program runs, the modules come as fi
     },
   };
   const entry = join(scratch, "edge.mjs");
-  writeFileSync(entry, `import { Decoder, encode, keySlot } from "quorate"; import { Node, Stored } from "quorate/raft"; ${USE} new Node({ id: 1, seed: 1 }, Stored.group([1]));`);
+  writeFileSync(entry, `import { Decoder, encode, keySlot } from "quorate"; import { Node, Stored } from "quorate/raft"; ${USE} new Node({ id: 1, seed: 1 }, Stored.group([1]), { groupId: undefined });`);
   const { outputFiles } = await esbuild.build({ entryPoints: [entry], bundle: true, minify: true, format: "esm", platform: "node", conditions: ["workerd"], plugins: [compiled], write: false });
   assert.ok(outputFiles[0].contents.length < 200_000, "no module is packed in the text");
   assert.equal(run("edge-bundle.mjs", outputFiles[0].text), RESULT);

@@ -46,11 +46,11 @@ class Member:
     fetches: list[Fetch] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        self.node = Node(self.config, self.stored)
+        self.node = Node(self.config, self.stored, group_id=None)
 
     def restart(self) -> None:
         """As after a crash: of what is stored, and nothing else."""
-        self.node = Node(self.config, self.stored)
+        self.node = Node(self.config, self.stored, group_id=None)
 
     def work(self, by_one: bool = False) -> list[Message]:
         """Does what the node says, and gives back what it wants to send."""

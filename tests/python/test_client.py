@@ -16,20 +16,18 @@ from quorate.sentinel import Address
 def test_connect_keeps_its_positional_fields_and_equality() -> None:
     client = Client("rediss://10.0.0.1?address_map=10.0.0.1=db.example:7000&keepalive_ms=2000")
     client.submit(["PING"], 0)
-    [connect] = client.drain()
+    [connect] = client.drain_all()
     assert connect == Connect(1, Address("db.example", 7000), True)
     assert Connect.__match_args__ == ("link", "address", "tls")
     assert connect.options == ConnectOptions(tls_name="db.example", keepalive_ms=2000)
 
 
-def test_events_require_drain_all() -> None:
+def test_events_are_outputs_while_they_are_on() -> None:
     client = Client("redis://10.0.0.1")
     client.submit(["PING"], 0)
-    client.drain()
+    client.drain_all()
     client.set_event_level("warning")
     client.closed(1, 1, "no route")
-    with pytest.raises(ClientError, match="need drain_all"):
-        client.drain()
     message = "could not connect to 10.0.0.1:6379: no route"
     assert Event("connect_failed", "warning", message, "10.0.0.1:6379", cause="no route") in client.drain_all()
     assert client.stats() == Stats(failures=1, connection_failures=1)
@@ -38,7 +36,7 @@ def test_events_require_drain_all() -> None:
     client.tick(1_000)
     client.closed(client.drain_all()[0].link, 1_001)
     client.set_event_level(None)
-    assert [type(output).__name__ for output in client.drain()] == ["Failed"]
+    assert [type(output).__name__ for output in client.drain_all()] == ["Failed"]
     with pytest.raises(ClientError, match='found "error"'):
         client.set_event_level("error")
 
@@ -46,8 +44,6 @@ def test_events_require_drain_all() -> None:
 def test_credentials_come_before_the_handshake() -> None:
     client = Client("redis://10.0.0.1", credential_provider=True)
     client.submit(["PING"], 0)
-    with pytest.raises(ClientError, match="need drain_all"):
-        client.drain()
     client.drain_all()
     client.connected(1, 1)
     assert client.drain_all() == [CredentialsNeeded()]
@@ -72,13 +68,6 @@ def test_invalid_credentials(arguments: tuple[object, ...], kind: type[Exception
     with pytest.raises(kind) as raised:
         Credentials(*arguments)
     assert "secret" not in str(raised.value)
-
-
-@pytest.mark.parametrize("method", ["pipeline", "transaction"])
-def test_a_mock_of_the_asyncio_client_can_be_awaited(method: str) -> None:
-    mock = getattr(create_autospec(aio.Redis, instance=True), method)
-    mock.return_value = ["PONG"]
-    assert asyncio.run(mock([["PING"]])) == ["PONG"]
 
 
 def test_a_connect_that_was_pickled_without_options_gets_the_defaults():

@@ -385,7 +385,7 @@ def test_run_prints_the_events_of_a_script(encoding, tmp_path):
 
 
 @pytest.mark.parametrize(("encoding", "text"), [("gbk", "领导者"), ("cp1252", "Führung")])
-def test_run_reads_a_tour_in_a_legacy_encoding_but_guesses_no_command(encoding, text, tmp_path):
+def test_run_reads_a_tour_in_a_regional_encoding_but_guesses_no_command(encoding, text, tmp_path):
     (tmp_path / "tour").write_text(f"sentinel\n# {text}\nsay de {text}\nrun 1s\n", encoding)
     assert quorate("run", tmp_path / "tour").returncode == 0
     (tmp_path / "tour").write_text(f"sentinel\ncommand 1 set x {text}\n", encoding)

@@ -100,7 +100,7 @@ def hired() -> None:
 def group() -> Callable[[], None]:
     """A leader and a follower: time, proposals, reads, traces, refusals, bytes on the wire; compacted as they go."""
     configs = [raft.Config(id=id, seed=id, trace=True, check_quorum=True) for id in (1, 2)]
-    nodes = {config.id: raft.Node(config, raft.Stored.group([1, 2])) for config in configs}
+    nodes = {config.id: raft.Node(config, raft.Stored.group([1, 2]), group_id=None) for config in configs}
 
     def settle() -> None:
         while outputs := [(node, output) for node in nodes.values() for output in node.drain()]:
@@ -184,7 +184,7 @@ def remembered() -> Callable[[], None]:
                 clients[output.stream].watched(output.response, now=0)
             busy = bool(news)
             for stream, client in enumerate(clients):
-                for said in client.drain():
+                for said in client.drain_all():
                     busy = True
                     match said:
                         case etcd.Call(id, path, body):
@@ -248,7 +248,7 @@ MESSAGE = raft.Message(
     context="c",
 )
 
-STATE = raft.Node(raft.Config(id=1, seed=2), raft.Stored.group([1])).state()
+STATE = raft.Node(raft.Config(id=1, seed=2), raft.Stored.group([1]), group_id=None).state()
 
 WORLD = sim.World("raft", nodes=3)
 WORLD.run_for(sim.SECOND)
@@ -308,8 +308,8 @@ WORKS = {
     "reserved": reserved(),
     "tokens": calls(Decoder().tokens),
     "a group": group(),
-    "nodes": calls(lambda: copy.copy(raft.Node(raft.Config(id=1, seed=2), raft.Stored.group([1])))),
-    "refused nodes": calls(lambda: raft.Node(raft.Config(id=0, seed=2), raft.Stored()), raft.ConfigError),
+    "nodes": calls(lambda: copy.copy(raft.Node(raft.Config(id=1, seed=2), raft.Stored.group([1]), group_id=None))),
+    "refused nodes": calls(lambda: raft.Node(raft.Config(id=0, seed=2), raft.Stored(), group_id=None), raft.ConfigError),
     "ready nodes": calls(lambda: raft.ReadyNode(raft.Config(id=1, seed=2), raft.Stored.group([1])).ready()),
     "states": calls(lambda: raft.Node.from_state(STATE).state()),
     "refused states": calls(lambda: raft.Node.from_state(STATE[1:]), raft.StateError),

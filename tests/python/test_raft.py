@@ -49,7 +49,7 @@ from raft_group import Group
 
 def alone(**settings: object) -> Node:
     """A group of one that leads."""
-    node = Node(Config(id=1, seed=1, **settings), Stored.group([1]))  # type: ignore[arg-type]
+    node = Node(Config(id=1, seed=1, **settings), Stored.group([1]), group_id=None)  # type: ignore[arg-type]
     node.campaign()
     settle(node)
     return node
@@ -108,7 +108,7 @@ def test_follower_forwards_proposals_to_the_leader() -> None:
 
 
 def test_dropped_proposals_give_their_reason() -> None:
-    node = Node(Config(id=1, seed=1), Stored.group([1, 2]))
+    node = Node(Config(id=1, seed=1), Stored.group([1, 2]), group_id=None)
     with pytest.raises(ProposalDropped) as caught:
         node.propose("a")
     assert (caught.value.code, caught.value.reason, caught.value.node_id) == ("proposal_dropped", "no_leader", 0)
@@ -376,7 +376,7 @@ def test_traces() -> None:
 
 
 def test_unknown_tickets_and_invalid_applied_indexes_are_refused() -> None:
-    node = Node(Config(id=1, seed=1), Stored.group([1]))
+    node = Node(Config(id=1, seed=1), Stored.group([1]), group_id=None)
     node.campaign()
     (persist,) = [output for output in node.drain() if isinstance(output, Persist)]
     assert persist.must_sync
@@ -407,7 +407,7 @@ def test_step_refuses_local_messages_and_unknown_peers() -> None:
 
 
 def test_step_many_processes_all_messages_and_raises_the_first_error() -> None:
-    node = Node(Config(id=1, seed=1), Stored.group([1, 2, 3]))
+    node = Node(Config(id=1, seed=1), Stored.group([1, 2, 3]), group_id=None)
     good = Message("heartbeat", to=1, from_=2, term=4)
     with pytest.raises(raft.LocalMessage):
         node.step_many(message for message in (Message("beat"), good, Message("app_resp", from_=9)))
@@ -416,7 +416,7 @@ def test_step_many_processes_all_messages_and_raises_the_first_error() -> None:
 
 
 def test_commit_index_beyond_the_log_fences_the_node() -> None:
-    node = Node(Config(id=1, seed=1), Stored.group([1, 2]))
+    node = Node(Config(id=1, seed=1), Stored.group([1, 2]), group_id=None)
     lie = Message("heartbeat", to=1, from_=2, term=9, commit=100)
     for _ in range(2):
         with pytest.raises(raft.Corrupt) as caught:
@@ -450,26 +450,27 @@ def test_commit_index_beyond_the_log_fences_the_node() -> None:
 )
 def test_bad_config(settings: dict[str, object], error: type[Exception]) -> None:
     with pytest.raises(error):
-        Node(Config(**{"id": 1, "seed": 1, **settings}), Stored.group([1]))  # type: ignore[arg-type]
+        Node(Config(**{"id": 1, "seed": 1, **settings}), Stored.group([1]), group_id=None)  # type: ignore[arg-type]
 
 
 def test_inconsistent_stored_state_is_refused() -> None:
     config = Config(id=1, seed=1)
     entries = [Entry(1, 1), Entry(1, 3)]
     with pytest.raises(raft.StoredError) as caught:
-        Node(config, replace(Stored.group([1]), entries=entries))
+        Node(config, replace(Stored.group([1]), entries=entries), group_id=None)
     assert caught.value.code == "invalid_stored"
     with pytest.raises(raft.StoredError):
-        Node(config, replace(Stored.group([1]), hard_state=HardState(1, 1, 5)))
+        Node(config, replace(Stored.group([1]), hard_state=HardState(1, 1, 5)), group_id=None)
 
 
 def test_wrong_types() -> None:
     node = alone()
     calls = [
         lambda: Node(Config(id=1, seed=1)),  # type: ignore[call-arg]
-        lambda: Node({"id": 1}, Stored()),  # type: ignore[arg-type]
+        lambda: Node(Config(id=1, seed=1), Stored()),  # type: ignore[call-arg]
+        lambda: Node({"id": 1}, Stored(), group_id=None),  # type: ignore[arg-type]
         lambda: Node(Config(id=1, seed=1), [1]),  # type: ignore[arg-type]
-        lambda: Node(Config(id=1, seed=1), Stored(entries=[b"x"])),  # type: ignore[list-item]
+        lambda: Node(Config(id=1, seed=1), Stored(entries=[b"x"]), group_id=None),  # type: ignore[list-item]
         lambda: node.propose(5),  # type: ignore[arg-type]
         lambda: node.propose(None),  # type: ignore[arg-type]
         lambda: node.propose_batch(b"one"),  # type: ignore[arg-type]
@@ -682,7 +683,7 @@ def test_equal_inputs_make_equal_states(seed: int) -> None:
 
 def test_seed_determines_the_election_timeout() -> None:
     def timeout(seed: int) -> int:
-        return Node(Config(id=1, seed=seed), Stored.group([1, 2])).status().election_timeout
+        return Node(Config(id=1, seed=seed), Stored.group([1, 2]), group_id=None).status().election_timeout
 
     timeouts = [timeout(seed) for seed in range(50)]
     assert set(timeouts) == set(range(10, 20))

@@ -18,8 +18,8 @@ def run(node, disk):
     return others
 
 
-def leader(disk, **options):
-    node = raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1]), **options)
+def leader(disk, group_id=None):
+    node = raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1]), group_id=group_id)
     node.campaign()
     run(node, disk)
     return node

@@ -75,7 +75,7 @@ def machines_with_default_settings():
     master = sentinel.MasterConfig("m1", "10.0.0.1", 6379, 2)
     return {
         "node": node.Node(node.Config(id=name, port=7000, seed=1), 0),
-        "raft_node": raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1])),
+        "raft_node": raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1]), group_id=None),
         "sentinel": sentinel.Sentinel(sentinel.Config(id=name, seed=1, masters=[master])),
         "server": replication.Server(replication.Config(), 0),
     }

@@ -16,7 +16,7 @@ def replies(machine, write):
         for output in outputs:
             if isinstance(output, sentinel.Persist):
                 write(output.ticket)
-            elif isinstance(output, sentinel.Reply):
+            elif isinstance(output, sentinel.Reply | sentinel.CloseClient):
                 found.append(output)
     return found
 
@@ -26,7 +26,7 @@ def test_a_killed_client_gets_an_empty_reply_that_closes_it():
     machine.accepted(2, "10.0.0.9:7", 0)
     machine.command(1, ["CLIENT", "KILL", "10.0.0.9:7"], 0)
     closed, answer = replies(machine, machine.persisted)
-    assert (closed, closed.data, answer) == (sentinel.CloseClient(2), b"", sentinel.Reply(1, b"+OK\r\n"))
+    assert (closed, answer) == (sentinel.CloseClient(2), sentinel.Reply(1, b"+OK\r\n"))
 
 
 def test_driver_reported_errors_and_cpu_time_appear_in_replies():

@@ -270,7 +270,7 @@ PRIVATE_MODULES = sorted(
         "_sim.again",
     ],
 )
-def test_names_in_pickles_load_first_and_are_written_as_before(name: str) -> None:
+def test_names_in_stored_pickles_load_first(name: str) -> None:
     module, _, member = name.partition(".")
     run(f"""
         import inspect, pickle, sys
@@ -280,12 +280,11 @@ def test_names_in_pickles_load_first_and_are_written_as_before(name: str) -> Non
         with mock.patch.dict(sys.modules):
             loaded = pickle.loads(pickled)
         assert pickle.loads(pickled) is loaded
-        assert pickle.dumps(loaded, 0) == pickled
         assert "{member}" in inspect.getsource(loaded)
     """)
 
 
-def test_former_module_outlives_a_tool_that_restores_the_modules() -> None:
+def test_a_class_outlives_a_tool_that_restores_the_modules() -> None:
     run("""
         import inspect, pydoc, sys, typing
         from unittest import mock
@@ -295,7 +294,7 @@ def test_former_module_outlives_a_tool_that_restores_the_modules() -> None:
         from quorate.client import Connect, Failed
         assert "address" in typing.get_type_hints(Connect)
         assert "class Failed" in inspect.getsource(Failed)
-        assert pydoc.locate("quorate._client.Failed") is Failed
+        assert pydoc.locate("quorate.client.Failed") is Failed
     """)
 
 

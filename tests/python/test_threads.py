@@ -161,7 +161,7 @@ def test_poll_fails_while_another_thread_holds_the_buffer() -> None:
 
 
 def test_shared_raft_node_applies_every_proposal_in_order() -> None:
-    node = raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1]))
+    node = raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1]), group_id=None)
     each = 2_000
     proposed: list[list[int]] = [[], []]
     applied: list[tuple[int, bytes]] = []

@@ -119,7 +119,7 @@ def work(node: Node) -> list[bytes]:
 
 
 def raft() -> list[bytes]:
-    node = Node(Config(id=1, seed=2, pre_vote=True), Stored.group(range(1, 2)))
+    node = Node(Config(id=1, seed=2, pre_vote=True), Stored.group(range(1, 2)), group_id=None)
     assert_type(node.drain(), list[Output])
     node.campaign()
     work(node)
@@ -196,7 +196,7 @@ def sentinels() -> str:
     assert_type(one.poll(), sentinel.Output | None)
     client = discovery.Discovery(discovery.Config("m", [("127.0.0.1", 26379)], stale=discovery.Stale.NEVER))
     assert_type(client.request(discovery.ReadPreference.ANY, 0), int)
-    for output in client.drain():
+    for output in client.drain_all():
         match output:
             case discovery.Resolved(request, link, address, _):
                 assert_type((request, link, address), tuple[int, int, discovery.Address])

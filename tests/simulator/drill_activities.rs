@@ -4,6 +4,8 @@ use quorate_simulator::{Drill, DrillRow, DrillVerdict, GuestOutput, MILLISECOND,
 
 use crate::drills::started;
 
+use crate::drills::rerun;
+
 const TICK: Time = 100 * MILLISECOND;
 const FOR_EVER: Time = Time::MAX;
 
@@ -157,7 +159,7 @@ fn judge(drill: &mut Drill, system: System, incident: &str, clients: &[Client], 
         let mut world = started(system, 1);
         drill.plan_run(&mut world, incident, index).unwrap();
         run(&mut world, clients, seconds * SECOND, |_| false);
-        drill.finished(&world, None, Default::default).unwrap();
+        drill.finished(&world, None, rerun).unwrap();
     }
     drill
         .rows()
@@ -184,7 +186,7 @@ fn service_row(system: System, incident: &str, clients: &[Client]) -> (DrillRow,
     let time = run(&mut world, clients, 300 * SECOND, |world| world.drill_has_verdict());
     world.drill_stop();
     world.serve_guests(10 * SECOND, 0);
-    (drill.finished(&world, None, Default::default).unwrap(), time)
+    (drill.finished(&world, None, rerun).unwrap(), time)
 }
 
 #[track_caller]
@@ -376,9 +378,7 @@ fn a_program_that_fails_before_its_incident_is_not_judged() {
     let mut drill = plan(System::Redis, &[correct("INCR n")], 10);
     let mut world = started(System::Redis, 1);
     drill.plan(&mut world, "restart").unwrap();
-    let row = drill
-        .finished(&world, Some("port taken".into()), Default::default)
-        .unwrap();
+    let row = drill.finished(&world, Some("port taken".into()), rerun).unwrap();
     assert_eq!(row.verdict, DrillVerdict::Inconclusive);
     assert!(row.explanation.ends_with("waited for INCR n"));
 }
@@ -392,7 +392,7 @@ fn a_stall_of_the_machine_fails_no_program() {
         drill.plan(&mut world, "restart").unwrap();
         run(&mut world, &clients, 4 * SECOND, |_| false);
         world.keep_time(40 * SECOND, false);
-        let row = drill.finished(&world, failure, Default::default).unwrap();
+        let row = drill.finished(&world, failure, rerun).unwrap();
         assert!(
             row.verdict == DrillVerdict::Inconclusive && row.explanation.contains("overloaded"),
             "{row}"
@@ -446,7 +446,7 @@ fn work_that_keeps_failing_fails_the_run_although_the_requests_recover() {
     give_work(&mut world, 8, true);
     give_work(&mut world, 100, false);
     world.drill_stop();
-    let row = drill.finished(&world, None, Default::default).unwrap();
+    let row = drill.finished(&world, None, rerun).unwrap();
     assert_failed(&row, "the work command failed until the end");
 }
 
@@ -506,7 +506,7 @@ fn work_that_slows_down_and_fails_a_few_times_is_no_failure() {
     (0..12).for_each(|turn| work(&mut world, 1, turn != 8 && turn != 10));
     (0..10).for_each(|_| work(&mut world, 9, true));
     world.drill_stop();
-    assert_passed(&drill.finished(&world, None, Default::default).unwrap());
+    assert_passed(&drill.finished(&world, None, rerun).unwrap());
 }
 
 #[test]
@@ -620,7 +620,7 @@ fn rare_requests_for_changing_keys_are_judged_on_the_shard_that_is_hit() {
         world.write(link, format!("SET {key} 1\r\n").as_bytes()).unwrap();
         world.serve_guests(2 * SECOND, 0);
     }
-    let row = drill.finished(&world, None, Default::default).unwrap();
+    let row = drill.finished(&world, None, rerun).unwrap();
     assert_failed(&row, "SET k:* on shard");
 }
 
@@ -701,5 +701,5 @@ fn a_long_observation_does_not_hide_an_activity_that_stops() {
     drill.plan(&mut world, "idle-restart").unwrap();
     run(&mut world, &clients, 300 * SECOND, |world| world.drill_has_verdict());
     world.drill_stop();
-    assert_failed(&drill.finished(&world, None, Default::default).unwrap(), "SET k worked");
+    assert_failed(&drill.finished(&world, None, rerun).unwrap(), "SET k worked");
 }

@@ -59,7 +59,7 @@ fn drill(system: System, seed: u64, incidents: &[&str], seconds: Time, on_error:
         world = fresh.clone();
         drill.plan(&mut world, incident).unwrap();
         work(&mut world, system, seconds * SECOND, on_error);
-        drill.finished(&world, None, Default::default);
+        drill.finished(&world, None, rerun);
     }
     println!("{} {seed}\n{drill}", system.name());
     (drill.rows().into(), world)
@@ -140,7 +140,7 @@ fn a_program_that_hides_its_errors_fails_with_an_explanation() {
 fn a_lost_write_is_the_cause_of_a_failure_only_in_a_strict_run() {
     let (_, world) = drill(System::Sentinel, 1, &["split-brain"], 30, OnError::NextMachine);
     let cause_of = |failure| {
-        let row = Drill::new(&world).unwrap().finished(&world, failure, Default::default);
+        let row = Drill::new(&world).unwrap().finished(&world, failure, rerun);
         let row = row.unwrap();
         assert_eq!(row.explanation, "worked again, but failed");
         let failure = row.failure.unwrap();
@@ -274,7 +274,7 @@ fn row_of(system: System, incident: &str, program: impl Fn(&mut World)) -> Drill
     let mut drill = Drill::new(&probe).unwrap();
     drill.plan(&mut world, incident).unwrap();
     program(&mut world);
-    drill.finished(&world, None, Default::default).unwrap()
+    drill.finished(&world, None, rerun).unwrap()
 }
 
 #[test]
@@ -381,5 +381,13 @@ fn a_demoted_single_server_has_lost_no_writes() {
 fn a_managed_master_can_fail_over_right_after_the_start() {
     for seed in 1..=20 {
         assert_eq!(started(System::Managed, seed).fail_over(None).unwrap().0, 1);
+    }
+}
+
+pub(crate) fn rerun() -> quorate_simulator::Rerun {
+    quorate_simulator::Rerun {
+        repeat: "again".into(),
+        script_path: Ok("run.txt".into()),
+        lab: None,
     }
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { BOOK, open, read, REDIRECTS, ROOT, SITE, WITH_LABS } from "./site.mjs";
+import { BOOK, open, read, ROOT, SITE, WITH_LABS } from "./site.mjs";
 
 test("search leads to a page", async () => {
   const page = await open("install.html");
@@ -35,16 +35,6 @@ test("every internal link leads to a file of the site, and to its heading", () =
     return !href.startsWith(ROOT) || !existsSync(join(SITE, file)) || (id && !read(file).includes(` id="${id}"`));
   });
   assert.deepEqual(broken, []);
-});
-
-test("a reference's former address leads to the same section", async () => {
-  assert.equal(REDIRECTS.length, 26);
-  for (const path of REDIRECTS) {
-    const target = path.replace(/^\w+\//, "");
-    assert.ok(BOOK.includes(target) && read(path).includes(`"../../${target}"`), path);
-  }
-  const page = await open("teaching/reference/raft.html#group-ids");
-  await page.waitForURL(`${ROOT}reference/raft.html#group-ids`);
 });
 
 test("every embedded lab names a scenario of the corpus", () => {

@@ -41,10 +41,8 @@ export const PAGES = readdirSync(SITE, { recursive: true, encoding: "utf8" }).fi
 /** @param {string} path */
 export const read = (path) => readFileSync(join(SITE, path), "utf8");
 
-/** The former addresses of the references. */
-export const REDIRECTS = PAGES.filter((path) => /^(clients|testing|teaching)\/reference\//.test(path));
-/** The other pages that mdBook writes. */
-export const BOOK = PAGES.filter((path) => !/^(api|lab)\//.test(path) && !REDIRECTS.includes(path));
+/** The pages that mdBook writes. */
+export const BOOK = PAGES.filter((path) => !/^(api|lab)\//.test(path));
 export const WITH_LABS = BOOK.filter((path) => read(path).includes("<quorum-lab "));
 
 /**

@@ -52,7 +52,7 @@ fn derive(header: &str, exports: &str) -> Result<String, String> {
 }
 
 fn is_code(line: &str) -> bool {
-    !line.trim_start().starts_with(['*', '/']) && !line.starts_with("QUORATE_DEPRECATED(")
+    !line.trim_start().starts_with(['*', '/'])
 }
 
 fn is_exported(name: &str, exports: &str) -> bool {
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deprecated_export_is_kept_with_only_the_types_that_it_uses() {
+    fn an_export_is_kept_with_only_the_types_that_it_uses() {
         let (used, function) = (
             "typedef struct quorate_used quorate_used;",
             "struct quorate_used *quorate_client_get(void);",
@@ -106,7 +106,7 @@ mod tests {
         let text = derived(&[
             "typedef struct quorate_unused quorate_unused;",
             used,
-            &format!("QUORATE_DEPRECATED(\"old\")\n{function}"),
+            function,
             "void quorate_raft_set(struct quorate_unused *value);",
         ]);
         assert_eq!(text, Ok(format!("\n{used}\n{function}\n")));

@@ -19,7 +19,6 @@ mod server;
 mod stamp;
 mod step;
 mod steps;
-mod stubs;
 mod table;
 
 use std::path::PathBuf;

@@ -13,8 +13,7 @@ use crate::error::*;
 pub struct quorate_raft_error {
     /// For QUORATE_ERR_PROPOSAL_DROPPED, the cause: "no_leader", "not_forwarded", "removed", "transferring",
     /// "uncommitted_limit" or "empty"; for a membership change also "conf_change_pending", "joint" or "not_joint". A
-    /// request for a snapshot gets "not_forwarded" on the leader and "transferring" while one is being installed, both
-    /// without a `node_id`. A static string, never NULL.
+    /// request for a snapshot gets "is_leader" or "installing_snapshot". A static string, never NULL.
     pub reason: *const c_char,
     /// The ID of the leader (reason "not_forwarded"), of the transfer target (reason "transferring"), or of the node
     /// that is not a member (QUORATE_ERR_UNKNOWN_PEER).
@@ -85,17 +84,22 @@ impl From<WireError> for LastError {
     }
 }
 
-/// Returns the name of the reason for a dropped proposal, and the ID of the node involved or 0.
-fn dropped(reason: raft::Dropped) -> (&'static CStr, u64) {
-    use raft::Dropped as D;
+/// Returns [`raft::Dropped::code`] as a C string.
+fn code_of(reason: raft::Dropped) -> &'static CStr {
+    use raft::{ConfChangeRefusal, Dropped};
 
     match reason {
-        D::NoLeader => (c"no_leader", 0),
-        D::NotForwarded { lead } => (c"not_forwarded", lead),
-        D::Removed => (c"removed", 0),
-        D::Transferring { to } => (c"transferring", to),
-        D::UncommittedLimit => (c"uncommitted_limit", 0),
-        D::Empty => (c"empty", 0),
+        Dropped::NoLeader => c"no_leader",
+        Dropped::NotForwarded { .. } => c"not_forwarded",
+        Dropped::Removed => c"removed",
+        Dropped::Transferring { .. } => c"transferring",
+        Dropped::UncommittedLimit => c"uncommitted_limit",
+        Dropped::Empty => c"empty",
+        Dropped::ConfChange(ConfChangeRefusal::Pending { .. }) => c"conf_change_pending",
+        Dropped::ConfChange(ConfChangeRefusal::Joint) => c"joint",
+        Dropped::ConfChange(ConfChangeRefusal::NotJoint) => c"not_joint",
+        Dropped::IsLeader => c"is_leader",
+        Dropped::InstallingSnapshot => c"installing_snapshot",
     }
 }
 
@@ -123,14 +127,9 @@ impl quorate_raft_error {
             Some(LastError::Wire(wire)) => error.offset = wire.offset as u64,
             Some(LastError::Raft(raft)) => match *raft {
                 E::ProposalDropped(why) => {
-                    let (reason, node_id) = dropped(why);
-                    (error.reason, error.node_id) = (reason.as_ptr(), node_id);
+                    error.reason = code_of(why).as_ptr();
+                    error.node_id = why.node();
                 }
-                E::ConfChangeDropped(raft::ConfChangeRefusal::Pending { .. }) => {
-                    error.reason = c"conf_change_pending".as_ptr();
-                }
-                E::ConfChangeDropped(raft::ConfChangeRefusal::Joint) => error.reason = c"joint".as_ptr(),
-                E::ConfChangeDropped(raft::ConfChangeRefusal::NotJoint) => error.reason = c"not_joint".as_ptr(),
                 E::LocalMessage(kind) | E::InvalidMessage(kind, _) => error.message_kind = kind.number().into(),
                 E::UnknownPeer(id) => error.node_id = id,
                 E::UnknownTicket(ticket) => error.ticket = ticket,

@@ -23,7 +23,7 @@ pub const QUORATE_RAFT_APPLY_THREAD: u64 = u64::MAX - 1;
 #[repr(C)]
 pub enum quorate_raft_entry_kind {
     QUORATE_RAFT_ENTRY_NORMAL = 0,
-    /// An encoded single-member change in the legacy format (`ConfChange` in raftpb).
+    /// An encoded single-member change in raftpb's first format (`ConfChange` in raftpb).
     QUORATE_RAFT_ENTRY_CONF_CHANGE = 1,
     /// An encoded change of any number of members (`ConfChangeV2` in raftpb).
     QUORATE_RAFT_ENTRY_CONF_CHANGE_V2 = 2,

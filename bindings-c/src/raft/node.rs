@@ -124,20 +124,6 @@ unsafe fn propose(
 
 // ---- creating and saving
 
-/// Accepts another group's disk. Deprecated: it equals quorate_raft_node_without_group_id.
-#[deprecated(note = "accepts another group's disk; use quorate_raft_node_with_group_id")]
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_new(
-    config: *const quorate_raft_config,
-    stored: *const quorate_raft_stored,
-    node: *mut *mut quorate_raft_node,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the header has the same requirements for both functions.
-    boundary::status(|| Ok(unsafe { quorate_raft_node_without_group_id(config, stored, node, error, cap) }))
-}
-
 /// Like quorate_raft_node_with_group_id, in a group that was started without an ID or has members of etcd or raft-rs.
 /// The node cannot tell another group's disk from its own.
 #[unsafe(no_mangle)]
@@ -231,21 +217,6 @@ pub unsafe extern "C" fn quorate_raft_node_poll(
 ) -> quorate_status {
     // SAFETY: the header requires that `node` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe { write_view(node, output, |node, views| Some(views.own.polled.keep(node.poll()?))) })
-}
-
-/// Like quorate_raft_node_poll, but keeps the contexts of the entries to apply. Split each such entry with
-/// quorate_raft_decode_entry_context. A call of either poll function invalidates the previous output.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_poll_with_contexts(
-    node: *mut quorate_raft_node,
-    output: *mut quorate_raft_output,
-) -> quorate_status {
-    // SAFETY: the header requires that `node` is NULL or a live handle, and `output` is NULL or writable.
-    boundary::status(|| unsafe {
-        write_view(node, output, |node, views| {
-            Some(views.own.polled.keep(node.poll_with_contexts()?))
-        })
-    })
 }
 
 // ---- inputs

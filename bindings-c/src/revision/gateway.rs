@@ -63,29 +63,12 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_store(
     })
 }
 
-/// Creates a gateway that forwards requests to a cluster of `members` members, and writes it to `gateway`. Free it with
-/// quorate_revision_gateway_free.
+/// Creates a gateway that forwards requests to the `members` NUL-terminated URLs at `member_urls`, and writes it to
+/// `gateway`. Free it with quorate_revision_gateway_free.
 ///
+/// Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
 /// `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
 /// milliseconds (typically 1,000); 0 disables the cache.
-///
-/// It knows no addresses, so it sends `Host: localhost`, and its member list names the real members.
-/// Deprecated: use quorate_revision_gateway_of_proxy_at.
-#[deprecated(note = "use quorate_revision_gateway_of_proxy_at")]
-#[expect(deprecated, reason = "it wraps the deprecated call")]
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
-    members: u32,
-    timeout_ms: u64,
-    cache_ms: u64,
-    gateway: *mut *mut quorate_revision_gateway,
-) -> quorate_status {
-    // SAFETY: the header requires that `gateway` is NULL or writable.
-    boundary::status(|| unsafe { write_handle(gateway, Gateway::of_proxy(proxy(members, timeout_ms, cache_ms))) })
-}
-
-/// Creates a gateway like quorate_revision_gateway_of_proxy, for the `members` NUL-terminated URLs at `member_urls`.
-/// Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_of_proxy_at(
     url: *const c_char,

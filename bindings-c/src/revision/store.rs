@@ -31,19 +31,21 @@ pub struct quorate_revision_config {
     pub max_response_bytes: u64,
     pub max_batch_revisions: u64,
     pub sweep_per_write: u64,
-    /// Nonzero to follow etcd 3.4 where it differs from the latest versions. Default 0. For other versions, see
-    /// quorate_revision_store_of_version.
-    pub as_v3_4: u8,
+    /// The minor version of etcd 3 whose behaviour to follow, from 4 to 7. The default, 0, follows the latest versions.
+    pub etcd_minor: u8,
 }
 
 impl quorate_revision_config {
-    fn to_core(self) -> Config {
+    fn to_core(self) -> Result<Config, quorate_status> {
         let to_usize = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
-        Config {
-            profile: if self.as_v3_4 == 0 {
-                Profile::Latest
-            } else {
-                Profile::V3_4
+        Ok(Config {
+            profile: match self.etcd_minor {
+                0 => Profile::Latest,
+                4 => Profile::V3_4,
+                5 => Profile::V3_5,
+                6 => Profile::V3_6,
+                7 => Profile::V3_7,
+                _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
             },
             cluster_id: self.cluster_id,
             member_id: self.member_id,
@@ -53,7 +55,7 @@ impl quorate_revision_config {
             max_response_bytes: to_usize(self.max_response_bytes),
             max_batch_revisions: to_usize(self.max_batch_revisions),
             sweep_per_write: to_usize(self.sweep_per_write),
-        }
+        })
     }
 }
 
@@ -71,7 +73,7 @@ pub unsafe extern "C" fn quorate_revision_config_init(config: *mut quorate_revis
             max_response_bytes: core.max_response_bytes as u64,
             max_batch_revisions: core.max_batch_revisions as u64,
             sweep_per_write: core.sweep_per_write as u64,
-            as_v3_4: 0,
+            etcd_minor: 0,
         };
         // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
@@ -126,8 +128,7 @@ pub(super) unsafe fn range_of(
 // ---- creating and saving
 
 /// Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults.
-/// Free the store with
-/// quorate_revision_store_free.
+/// Free the store with quorate_revision_store_free. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown `etcd_minor`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_new(
     config: *const quorate_revision_config,
@@ -137,7 +138,7 @@ pub unsafe extern "C" fn quorate_revision_store_new(
         let config = match config.is_null() {
             true => Config::default(),
             // SAFETY: the header requires that `config` is NULL or readable.
-            false => unsafe { required(config) }?.to_core(),
+            false => unsafe { required(config) }?.to_core()?,
         };
         // SAFETY: the header requires that `store` is NULL or writable.
         unsafe { put(store, quorate_revision_store::of(Store::new(config)).open()) }?;
@@ -594,26 +595,7 @@ pub unsafe extern "C" fn quorate_revision_prefix_end(
     })
 }
 
-// ---- etcd versions and lease checkpoints
-
-/// Like quorate_revision_store_new, for a store that follows the behaviour of etcd 3.`minor`. Returns
-/// QUORATE_ERR_INVALID_ARGUMENT unless `minor` is from 4 to 7.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_of_version(
-    config: *const quorate_revision_config,
-    minor: u32,
-    store: *mut *mut quorate_revision_store,
-) -> quorate_status {
-    // SAFETY: the header requires that `config` is NULL or readable, and `store` is NULL or writable.
-    boundary::status(|| unsafe {
-        let profiles = [Profile::V3_4, Profile::V3_5, Profile::V3_6, Profile::V3_7];
-        let profile = *profiles
-            .get(minor.wrapping_sub(4) as usize)
-            .ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
-        let config = config.as_ref().map_or_else(Config::default, |config| config.to_core());
-        machine::write_handle(store, Store::new(Config { profile, ..config }))
-    })
-}
+// ---- lease checkpoints
 
 /// Takes the next lease checkpoint for the primary to propose: writes a lease ID to `lease`, and its remaining TTL in
 /// seconds to `remaining_s`. Returns QUORATE_NOTHING if there is none. `now` is in milliseconds.

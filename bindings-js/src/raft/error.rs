@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
+use quorate::raft::Error;
 use quorate::raft::wire::WireError;
-use quorate::raft::{Dropped, Error};
 
 use crate::error::{self, Report};
 use crate::json;
@@ -48,23 +48,10 @@ fn report_error(error: &Error) {
 )]
 fn details(error: &Error) -> String {
     match error {
-        Error::ProposalDropped(dropped) => {
-            let (reason, node) = match *dropped {
-                Dropped::NoLeader => ("no_leader", 0),
-                Dropped::NotForwarded { lead } => ("not_forwarded", lead),
-                Dropped::Removed => ("removed", 0),
-                Dropped::Transferring { to } => ("transferring", to),
-                Dropped::UncommittedLimit => ("uncommitted_limit", 0),
-                Dropped::Empty => ("empty", 0),
-            };
-            format!(
-                "{{\"refusal\":\"{reason}\",\"reason\":\"{reason}\",\"nodeId\":{}}}",
-                json::text(&node, "")
-            )
-        }
-        Error::ConfChangeDropped(reason) => format!(
-            "{{\"refusal\":\"{0}\",\"reason\":\"empty\",\"confChange\":\"{0}\",\"nodeId\":0}}",
-            reason.code()
+        Error::ProposalDropped(reason) => format!(
+            "{{\"refusal\":\"{}\",\"nodeId\":{}}}",
+            reason.code(),
+            json::text(&reason.node(), "")
         ),
         Error::LocalMessage(kind) | Error::InvalidMessage(kind, _) => {
             format!("{{\"messageKind\":{}}}", json::text(kind, ""))

@@ -16,7 +16,7 @@ use crate::marshal::Arguments;
 #[wasm_bindgen]
 pub struct RawCluster {
     http: HttpClient,
-    is_own_driver: bool,
+    drains_log: bool,
 }
 
 /// The settings, in the order in which the wrapper encodes them.
@@ -30,7 +30,6 @@ struct Settings {
     max_in_flight: u32,
     seed: u64,
     is_browser: bool,
-    is_grpc: bool,
     protocol: Option<String>,
 }
 
@@ -79,20 +78,18 @@ pub fn cluster_of(len: usize) -> Option<RawCluster> {
     config.max_in_flight = settings.max_in_flight;
     let client = or_report(match settings.protocol.as_deref() {
         None => ClusterClient::new(config),
-        Some(_) if settings.is_grpc => Err(Error::InvalidArgument("protocol and isGrpc exclude each other")),
         Some("auto") => ClusterClient::with_pools(config, Protocol::Auto),
         Some("json") => ClusterClient::with_pools(config, Protocol::Json),
         Some("grpc") => ClusterClient::with_pools(config, Protocol::Grpc),
         Some(_) => Err(Error::InvalidArgument("the protocol must be auto, json or grpc")),
     })?;
-    let http = match (settings.is_grpc, settings.is_browser) {
-        (true, _) => HttpClient::for_grpc(client),
-        (false, true) => HttpClient::for_browser(client),
-        (false, false) => HttpClient::new(client),
+    let http = match settings.is_browser {
+        true => HttpClient::for_browser(client),
+        false => HttpClient::new(client),
     };
     Some(RawCluster {
         http,
-        is_own_driver: false,
+        drains_log: false,
     })
 }
 
@@ -216,10 +213,9 @@ impl RawCluster {
         self.http.failed(stream as u64, failure, cause, now as u64);
     }
 
-    /// Turns on the outputs that only `quorate/etcd` knows.
-    pub fn use_own_driver(&mut self) {
-        self.is_own_driver = true;
-        self.http.keep_streams_open();
+    /// Adds the lines of the log to the outputs, for `quorate/etcd`.
+    pub fn drain_log(&mut self) {
+        self.drains_log = true;
     }
 
     pub fn tick(&mut self, now: f64) {
@@ -238,7 +234,7 @@ impl RawCluster {
     /// Writes all outputs to the outbox. Returns whether there are any.
     pub fn drain(&mut self) -> bool {
         let mut outputs: Vec<JsOutput> = std::iter::from_fn(|| self.http.poll()).filter_map(convert).collect();
-        if self.is_own_driver {
+        if self.drains_log {
             let log = self.http.client_mut().take_log();
             outputs.extend(log.map(|(Log::Info(line) | Log::Warning(line))| JsOutput::Log(line)));
         }

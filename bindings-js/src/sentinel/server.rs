@@ -254,12 +254,7 @@ fn put(output: &Output, reply: &[u8], outputs: &mut Outputs) {
         Output::Send { link, argv } => outputs.begin("send").put("link", link).words("argv", argv),
         Output::Persist { ticket, lines } => outputs.begin("persist").put("ticket", ticket).put("lines", lines),
         Output::Reply { client, .. } => outputs.begin("reply").put("client", client).bytes("bytes", reply),
-        // Not a new output kind, which would break programs with an exhaustive `switch`.
-        Output::CloseClient { client } => outputs
-            .begin("reply")
-            .put("client", client)
-            .bytes("bytes", &[])
-            .put("close", &true),
+        Output::CloseClient { client } => outputs.begin("close_client").put("client", client),
         Output::Event(event) => outputs
             .begin("event")
             .put("name", &event.kind.name())

@@ -1,5 +1,5 @@
 /** The unread items of a subscription or a monitor. */
-import { MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES } from "./constants.js";
+import { MAX_UNREAD_BYTES, MESSAGE_OVERHEAD } from "./constants.js";
 
 interface Entry<Item> {
   readonly item: Item;
@@ -16,9 +16,9 @@ export class Backlog<Item> {
   #first: Entry<Item> | undefined;
   #last: Entry<Item> | undefined;
 
-  /** Without a `limit`, items are dropped only once they are both many and large. */
+  /** Without a `limit`, items are dropped by their size. The newest is always kept. */
   constructor(limit: number | undefined) {
-    this.#limit = limit ?? MIN_UNREAD_MESSAGES;
+    this.#limit = limit ?? 1;
     this.#maxBytes = limit === undefined ? MAX_UNREAD_BYTES : 0;
   }
 

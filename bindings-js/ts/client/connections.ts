@@ -2,7 +2,7 @@
 import type { OnRead, Socket } from "node:net";
 import { ArgumentError } from "../error.js";
 import { loadTls, net, nextTick } from "./builtins.js";
-import type { ConnectWithOptions } from "./machine.js";
+import type { Connect } from "./machine.js";
 import { checkFunction, checkOptions } from "./options.js";
 import type { Settings } from "./reports.js";
 import { type TlsOptions, TlsSettings } from "./tls.js";
@@ -72,7 +72,7 @@ export class Connections {
   }
 
   /** Starts to connect. Never throws: any failure is reported as `closed`. */
-  open(target: ConnectWithOptions): void {
+  open(target: Connect): void {
     const { link } = target;
     const addressMap = this.#addressMap;
     this.#pending.add(link);
@@ -120,7 +120,7 @@ export class Connections {
     return this.#sockets.size;
   }
 
-  async #map(target: ConnectWithOptions, addressMap: AddressMap): Promise<ConnectWithOptions> {
+  async #map(target: Connect, addressMap: AddressMap): Promise<Connect> {
     const mapped = await addressMap(`${target.host.includes(":") ? `[${target.host}]` : target.host}:${target.port}`);
     if (mapped === undefined || mapped === null) return target;
     const { host, port } = mapped;
@@ -130,7 +130,7 @@ export class Connections {
     return { ...target, host, port, options: { ...target.options, tlsName: this.#tlsOf(target).requiredName ?? host } };
   }
 
-  #open(target: ConnectWithOptions): void {
+  #open(target: Connect): void {
     const { link } = target;
     const onread: OnRead = {
       buffer: () => this.#events.space(link) ?? (this.#readBuffer ??= new Uint8Array(READ_BUFFER_BYTES)),
@@ -160,7 +160,7 @@ export class Connections {
     socket.on("close", () => this.#lose(link));
   }
 
-  #createSocket(target: ConnectWithOptions, onread: OnRead): Socket {
+  #createSocket(target: Connect, onread: OnRead): Socket {
     const { host, port, tls, options } = target;
     if (options.isUnix) return net.connect({ path: host, onread });
     if (!tls) return net.connect({ host, port, onread, autoSelectFamily: true }).setNoDelay(true);
@@ -168,13 +168,13 @@ export class Connections {
     return loadTls().connect(tlsOptions).setNoDelay(true);
   }
 
-  #setKeepAlive(socket: Socket, target: ConnectWithOptions): void {
+  #setKeepAlive(socket: Socket, target: Connect): void {
     const { keepAlive, keepAliveInitialDelay } = this.#tlsOf(target).options;
     const seconds = Math.min(Math.ceil(target.options.keepaliveMs / 1000), MAX_KEEPALIVE_SECONDS);
     socket.setKeepAlive(keepAlive !== false && seconds > 0, Number(keepAliveInitialDelay ?? seconds * 1000));
   }
 
-  #tlsOf({ options }: ConnectWithOptions): TlsSettings {
+  #tlsOf({ options }: Connect): TlsSettings {
     return options.isSentinel ? this.#sentinelTls : this.#tls;
   }
 

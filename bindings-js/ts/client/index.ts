@@ -3,7 +3,6 @@ export type { ReplyShape } from "../resp/shape.js";
 export { type Reply, ReplyError } from "../resp/value.js";
 export { ClientError } from "./error.js";
 export {
-  type AnyClientOutput,
   type Channels,
   Client,
   type ClientOptions,
@@ -12,7 +11,6 @@ export {
   commandName,
   type Connect,
   type ConnectOptions,
-  type ConnectWithOptions,
   type Credentials,
   type CredentialsNeeded,
   type Done,

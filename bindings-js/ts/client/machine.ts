@@ -21,6 +21,8 @@ export interface Connect {
   readonly port: number;
   /** Whether it is encrypted. The certificate is to be that of the host. */
   readonly tls: boolean;
+  /** The options that the URL sets for it. */
+  readonly options: ConnectOptions;
 }
 
 /** {@core client::Output::Send} */
@@ -87,7 +89,7 @@ export interface Ended {
 }
 
 /** {@core client::Output} `kind` identifies the variant. */
-export type ClientOutput = Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended;
+export type ClientOutput = Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended | EventOutput | CredentialsNeeded;
 
 /** How to open a connection. {@members client::ConnectOptions} */
 export interface ConnectOptions {
@@ -96,11 +98,6 @@ export interface ConnectOptions {
   readonly isSentinel: boolean;
   readonly tlsName: string;
   readonly keepaliveMs: number;
-}
-
-/** A {@link Connect} with the options that the URL sets for it. */
-export interface ConnectWithOptions extends Connect {
-  readonly options: ConnectOptions;
 }
 
 /** Something happened that an operator may want to know. Emitted only after {@link Client.setEventLevel}. */
@@ -114,9 +111,6 @@ export interface CredentialsNeeded {
   readonly kind: "credentials_needed";
 }
 
-/** An output of {@link Client.drainAll}. Later versions may add kinds, which appear only if you enable them. */
-export type AnyClientOutput = Exclude<ClientOutput, Connect> | ConnectWithOptions | EventOutput | CredentialsNeeded;
-
 /** @internal Write an argument that was passed by reference. */
 export interface SendArgument {
   readonly kind: "send_argument";
@@ -126,7 +120,7 @@ export interface SendArgument {
 }
 
 /** @internal An output of {@link Client.drainForDriver}. */
-export type DriverOutput = AnyClientOutput | SendArgument;
+export type DriverOutput = ClientOutput | SendArgument;
 
 /** @internal An argument that the driver holds: its index in the command, and its length in bytes. */
 export interface Reference {
@@ -187,8 +181,6 @@ const NONE = -2;
 export class Client {
   readonly #handle: Handle<raw.RawClient>;
   readonly #replies: ReplyShape;
-  /** Whether there may be outputs that are no {@link ClientOutput}. */
-  #needsDrainAll: boolean;
 
   /**
    * @param url `redis://user:password@host:port/database`, `redis-sentinel://host,host?master=name` or `redis-cluster://host,host`; with `rediss` it
@@ -202,29 +194,15 @@ export class Client {
     checkOptions(options, ["tls", "sentinelTls", "credentialProvider"], "Client");
     const { tls = false, sentinelTls = false, credentialProvider = false } = options;
     for (const [name, flag] of Object.entries({ tls, sentinelTls, credentialProvider })) checkFlag(flag, `options.${name}`);
-    this.#needsDrainAll = credentialProvider;
     // The seed spreads clients over replicas and staggers their retries. It protects no secret.
     // V8 draws 52 bits, so a larger factor would make every seed even.
     const seed = Math.floor(Math.random() * 2 ** 52);
     this.#handle = new Handle("Client", () => made(raw.client_of(toInbox(url), tls, sentinelTls, credentialProvider, seed), clientError));
   }
 
-  /**
-   * Returns the pending outputs without the options of connections, such as `tls_name`.
-   *
-   * @deprecated Use {@link drainAll}.
-   * @throws {ArgumentError} once events or a credential provider have been enabled
-   */
-  drain(): ClientOutput[] {
-    if (this.#needsDrainAll) throw new ArgumentError("with events or a credential provider, call drainAll() in place of drain()");
-    const outputs = this.drainAll();
-    for (const output of outputs) if (output.kind === "connect") delete (output as { options?: ConnectOptions }).options;
-    return outputs as ClientOutput[];
-  }
-
   /** Returns all pending outputs in order. */
-  drainAll(): AnyClientOutput[] {
-    return this.drainForDriver(undefined) as AnyClientOutput[];
+  drainAll(): ClientOutput[] {
+    return this.drainForDriver(undefined) as ClientOutput[];
   }
 
   /** @internal Returns the outputs for the Node driver. Without `flattensMap`, they are those of {@link drainAll}. */
@@ -398,7 +376,6 @@ export class Client {
   setEventLevel(level: EventLevel | undefined): void {
     const client = this.#handle.live;
     if (level !== undefined) checkWord(level, LEVELS, "level");
-    this.#needsDrainAll ||= level !== undefined;
     ask(() => client.set_event_level(level === undefined ? LEVELS.length : LEVELS.indexOf(level)));
   }
 

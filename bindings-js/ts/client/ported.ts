@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { type CommandArgument, sentForAll } from "../argument.js";
 import { word } from "../commands/arguments.js";
-import { CONFIRMS_SET, INSPECT, SEND } from "../commands/methods.js";
+import { INSPECT, SEND } from "../commands/methods.js";
 import type { Reply } from "../resp/value.js";
 import { ClientError } from "./error.js";
 import { emitWarning } from "./listeners.js";
@@ -38,7 +38,7 @@ export function createClient(options: RedisClientOptions = {}, ...extra: unknown
 }
 
 /** A client, as {@link createClient} returns it. */
-export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
+export class RedisClientType extends Redis<string, TypedMessage<string>> {
   readonly #options: RedisClientOptions;
   readonly #events = new EventEmitter();
   #channels = this.#listeners("channels");
@@ -56,7 +56,6 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
   /** @internal */
   constructor(options: RedisClientOptions) {
     super(...connectArguments(options));
-    this[CONFIRMS_SET] = true;
     this.#options = { ...options };
     const { keyPrefix } = options;
     if (keyPrefix) this[INSPECT] = (argv) => this.#checkPattern(argv, keyPrefix);

@@ -17,13 +17,13 @@ import { type Parts, type RedisOptions, setUp } from "./setup.js";
 import { Subscription, type TopicOptions, topicsOf } from "./subscription.js";
 import type { Telemetry } from "./telemetry.js";
 import { Batch } from "../commands/batch.js";
-import { CONFIRMS_SET, INSPECT, SEND, Sender } from "../commands/methods.js";
+import { INSPECT, SEND, Sender } from "../commands/methods.js";
 import { serverInfo } from "../commands/replies.js";
 import { CommandSession } from "../commands/session.js";
 
 /** What {@link Redis.subscribe} listens to beside channels. */
 export interface SubscribeOptions extends TopicOptions {
-  /** The most messages that wait to be read. By default, 128 MiB of them do, and at least 10,000. */
+  /** The most messages that wait to be read. By default, 128 MiB of them do. */
   readonly limit?: number;
 }
 
@@ -50,15 +50,12 @@ class Shared {
 /**
  * A client, as `connect` returns it.
  *
- * `Text` is the type of its data, `Stored` the result of a plain `set`, and `Received` the type of its messages.
+ * `Text` is the type of its data, and `Received` the type of its messages.
  */
 export class Redis<
   Text extends string | Uint8Array = string,
-  Stored = void,
   Received extends Message = Message,
-> extends Sender<Text, Stored> {
-  /** @internal */
-  [CONFIRMS_SET] = false;
+> extends Sender<Text> {
   /** @internal */
   [INSPECT]: ((argv: CommandArgument[]) => void) | undefined;
   #parts: Parts;
@@ -99,12 +96,12 @@ export class Redis<
   }
 
   /** Returns a builder of a pipeline. */
-  pipeline(): Batch<never, Text, Stored>;
+  pipeline(): Batch<never, Text>;
   /** Sends commands in one write, and gives their replies, and errors of the server's, in their order. */
   pipeline(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
-  pipeline(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text, Stored> | Promise<Reply[]> {
+  pipeline(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text> | Promise<Reply[]> {
     return given.length === 0
-      ? new Batch<never, Text, Stored>((commands) => this.#pipeline(commands), this[CONFIRMS_SET])
+      ? new Batch<never, Text>((commands) => this.#pipeline(commands))
       : this.#pipeline(...given);
   }
 
@@ -114,10 +111,10 @@ export class Redis<
   }
 
   /** Returns a builder of a transaction. */
-  transaction(): Batch<never, Text, Stored>;
+  transaction(): Batch<never, Text>;
   /** Carries out commands as one, without `MULTI` and `EXEC`, and gives their replies and single errors. */
   transaction(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
-  transaction(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text, Stored> | Promise<Reply[]> {
+  transaction(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text> | Promise<Reply[]> {
     return given.length === 0 ? this.multi() : this.#transaction(...given);
   }
 
@@ -129,10 +126,10 @@ export class Redis<
   }
 
   /** Returns a builder of a transaction, like `transaction()`. */
-  multi(): Batch<never, Text, Stored>;
-  multi(...extra: unknown[]): Batch<never, Text, Stored> {
+  multi(): Batch<never, Text>;
+  multi(...extra: unknown[]): Batch<never, Text> {
     checkNoExtra(extra, "multi()");
-    return new Batch<never, Text, Stored>((commands) => this.transaction(commands), this[CONFIRMS_SET]);
+    return new Batch<never, Text>((commands) => this.transaction(commands));
   }
 
   /** Deletes keys, and gives how many there were. */
@@ -215,8 +212,8 @@ export class Redis<
    * closed. `mayBeDone` is false only if the command has certainly not run.
    * A subscription or a monitor is cancelled only while it is being started.
    */
-  withAbortSignal(signal: AbortSignal): Redis<Text, Stored, Received>;
-  withAbortSignal(signal: AbortSignal, ...extra: unknown[]): Redis<Text, Stored, Received> {
+  withAbortSignal(signal: AbortSignal): Redis<Text, Received>;
+  withAbortSignal(signal: AbortSignal, ...extra: unknown[]): Redis<Text, Received> {
     checkNoExtra(extra, "withAbortSignal(signal)");
     checkSignal(signal);
     return this.#handle([...this.#signals, signal]);
@@ -225,7 +222,7 @@ export class Redis<
   /**
    * Listens to channels, and to those that patterns match, until `close()`, or until the `for await` over it ends.
    *
-   * Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event, and {@link Messages.missed} counts them.
+   * Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. That is an event, and {@link Messages.missed} counts them.
    */
   subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<Received>>;
   async subscribe(
@@ -251,10 +248,10 @@ export class Redis<
   }
 
   /** A connection of one's own, for `WATCH`, as long as `run` takes. What is watched is forgotten then, and calls that still wait are rejected. */
-  session<T>(run: (own: CommandSession<Text, Stored>) => Promise<T>): Promise<T>;
-  async session<T>(run: (own: CommandSession<Text, Stored>) => Promise<T>, ...extra: unknown[]): Promise<T> {
+  session<T>(run: (own: CommandSession<Text>) => Promise<T>): Promise<T>;
+  async session<T>(run: (own: CommandSession<Text>) => Promise<T>, ...extra: unknown[]): Promise<T> {
     checkNoExtra(extra, "session(run)");
-    return runSession((submit) => run(new CommandSession(submit, this[CONFIRMS_SET])), this.#signals, this.#parts);
+    return runSession((submit) => run(new CommandSession(submit)), this.#signals, this.#parts);
   }
 
   /** What a server is asked by anybody, line by line, until `close()`, until the `for await` over it ends, or until its connection is lost. */
@@ -341,10 +338,8 @@ export class Redis<
     return this.quit({ timeoutMs: DISPOSE_MS });
   }
 
-  #handle(signals: Signals): Redis<Text, Stored, Received> {
-    const handle = new Redis<Text, Stored, Received>("", new Shared(this.#parts, signals) as RedisOptions);
-    handle[CONFIRMS_SET] = this[CONFIRMS_SET];
-    return handle;
+  #handle(signals: Signals): Redis<Text, Received> {
+    return new Redis<Text, Received>("", new Shared(this.#parts, signals) as RedisOptions);
   }
 
   #send<T>(argv: CommandArgument[], flattensMap = false): Promise<T> {

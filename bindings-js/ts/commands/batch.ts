@@ -24,32 +24,29 @@ interface Queued {
  *
  * `Aborted` is `null` for a session's transaction, which does not run if a watched key has changed.
  */
-export class Batch<Aborted extends null = never, Text = string, Stored = void> extends Queue<
-  Batch<Aborted, Text, Stored>,
-  Text,
-  Stored
+export class Batch<Aborted extends null = never, Text = string> extends Queue<
+  Batch<Aborted, Text>,
+  Text
 > {
-  readonly #confirmsSet: boolean;
   readonly #run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>;
   #queued: Queued[] = [];
   /** Whether its last commands have failed, and none were added since. */
   #hasFailed = false;
 
   /** @internal */
-  constructor(run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>, confirmsSet: boolean) {
+  constructor(run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>) {
     super();
-    this.#confirmsSet = confirmsSet;
     this.#run = run;
   }
 
   /** Adds any command. Its result is the unconverted reply. */
-  call<Self>(this: Self, ...argv: CommandArgument[]): Chained<Batch<Aborted, Text, Stored>, Self, Reply>;
+  call<Self>(this: Self, ...argv: CommandArgument[]): Chained<Batch<Aborted, Text>, Self, Reply>;
   call(...argv: CommandArgument[]): this {
     return this[QUEUE](argv);
   }
 
   /** Adds a script. Its source is sent, so that it keeps its place even if the server lacks it. */
-  runScript<Self>(this: Self, script: Script, input?: ScriptInput): Chained<Batch<Aborted, Text, Stored>, Self, Reply>;
+  runScript<Self>(this: Self, script: Script, input?: ScriptInput): Chained<Batch<Aborted, Text>, Self, Reply>;
   runScript(script: Script, input?: ScriptInput, ...extra: unknown[]): this {
     return this[QUEUE](scriptCommand(script, input, extra));
   }
@@ -88,7 +85,7 @@ export class Batch<Aborted extends null = never, Text = string, Stored = void> e
     return queued.map(({ argv, convert }, index) => {
       const reply = replies[index];
       if (!(reply instanceof ReplyError))
-        return convert === undefined ? reply : convert(reply as never, argv, this.#confirmsSet);
+        return convert === undefined ? reply : convert(reply as never, argv);
       if (throwOnError) throw reply;
       return reply;
     });

@@ -8,7 +8,7 @@ import type { Area, BitRange, Coordinates, Places } from "./types.js";
 import type { Chained, Definition, IteratorDefinition, Result } from "./types.js";
 
 /** The common commands, with node-redis' names and options. Methods return promises, or the builder if `Queued`. */
-export interface Commands<Queued extends boolean = false, Text = string, Stored = void> {
+export interface Commands<Queued extends boolean = false, Text = string> {
   /** Copies a key, and returns whether it was copied. */
   copy(source: Argument, destination: Argument, options?: { DB?: Integer | undefined; REPLACE?: boolean | undefined }): Result<Queued, this, number>;
   /** Returns the number of keys. */
@@ -90,11 +90,11 @@ export interface Commands<Queued extends boolean = false, Text = string, Stored 
   /** Sets a key with a time to live in milliseconds. */
   pSetEx(key: Argument, timeMs: Integer, value: Argument): Result<Queued, this, "OK">;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this, Stored>;
+  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this>;
   /** Sets a key. Returns the previous value with `GET`, and otherwise "OK" or `null` if there is a condition. */
   set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined; condition?: "NX" | "XX" | undefined; NX?: boolean | undefined; XX?: boolean | undefined; GET?: boolean | undefined }): Result<Queued, this, Text | "OK" | null>;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this, Stored>;
+  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this>;
   /** Sets the bit at an offset, and returns its previous value. */
   setBit(key: Argument, offset: Integer, value: Integer): Result<Queued, this, number>;
   /** Sets a key with a time to live in seconds. */
@@ -396,7 +396,7 @@ export interface Commands<Queued extends boolean = false, Text = string, Stored 
 }
 
 /** The same commands on a builder, which records the type of each result. */
-export interface QueuedCommands<Builder, Text, Stored> {
+export interface QueuedCommands<Builder, Text> {
   /** Copies a key, and returns whether it was copied. */
   copy<Self>(this: Self, source: Argument, destination: Argument, options?: { DB?: Integer | undefined; REPLACE?: boolean | undefined }): Chained<Builder, Self, number>;
   /** Returns the number of keys. */
@@ -478,11 +478,11 @@ export interface QueuedCommands<Builder, Text, Stored> {
   /** Sets a key with a time to live in milliseconds. */
   pSetEx<Self>(this: Self, key: Argument, timeMs: Integer, value: Argument): Chained<Builder, Self, "OK">;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self, Stored>;
+  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self>;
   /** Sets a key. Returns the previous value with `GET`, and otherwise "OK" or `null` if there is a condition. */
   set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined; condition?: "NX" | "XX" | undefined; NX?: boolean | undefined; XX?: boolean | undefined; GET?: boolean | undefined }): Chained<Builder, Self, Text | "OK" | null>;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self, Stored>;
+  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self>;
   /** Sets the bit at an offset, and returns its previous value. */
   setBit<Self>(this: Self, key: Argument, offset: Integer, value: Integer): Chained<Builder, Self, number>;
   /** Sets a key with a time to live in seconds. */

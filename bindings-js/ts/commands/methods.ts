@@ -9,21 +9,19 @@ import type { Argument, Conversion, Definition, IteratorDefinition } from "./typ
 export const SEND = Symbol("send");
 /** @internal The method of a builder that adds a command. */
 export const QUEUE = Symbol("queue");
-/** @internal The property of a client or a session that makes a plain `set` give `"OK"`. */
-export const CONFIRMS_SET = Symbol("confirmsSet");
 /** @internal The property of a client with a function that sees each command of its batches. */
 export const INSPECT = Symbol("inspect");
 
 type Pages = Record<string, (...parameters: unknown[]) => Promise<Record<string, unknown>>>;
 
 /** The base class of clients and sessions. */
-export const Sender = class {} as new <Text, Stored>() => Commands<false, Text, Stored> & ScanIterators<Text>;
+export const Sender = class {} as new <Text>() => Commands<false, Text> & ScanIterators<Text>;
 /** The base class of builders. Many programs have none, so the first one installs the methods. */
 export const Queue = class {
   constructor() {
     if (!hasQueueMethods) installQueueMethods();
   }
-} as new <Builder, Text, Stored>() => QueuedCommands<Builder, Text, Stored>;
+} as new <Builder, Text>() => QueuedCommands<Builder, Text>;
 
 const NO_OPTIONS = Object.freeze({});
 
@@ -37,13 +35,13 @@ for (const [name, definition] of Object.entries(COMMANDS)) {
     Sender,
     name,
     function (
-      this: { [CONFIRMS_SET]: boolean; [SEND](argv: Argument[], flattensMap: boolean): Promise<never> },
+      this: { [SEND](argv: Argument[], flattensMap: boolean): Promise<never> },
       ...given: unknown[]
     ) {
       try {
         const argv = commandOf(name, definition, given);
         const reply = this[SEND](argv, flattensMap);
-        return convert === undefined ? reply : reply.then((value) => convert(value, argv, this[CONFIRMS_SET]));
+        return convert === undefined ? reply : reply.then((value) => convert(value, argv));
       } catch (error) {
         return Promise.reject(error);
       }

@@ -31,11 +31,10 @@ export function texts(reply: Reply[]): string[] {
   return reply.map(text);
 }
 
-export function setResult(reply: Reply, argv: readonly Argument[], confirmsSet: boolean): Reply | undefined {
+export function setResult(reply: Reply, argv: readonly Argument[]): Reply {
   // The condition and GET come last, after the key, the value and any expiry.
   const last = argv.length > 3 ? argv[argv.length - 1] : undefined;
-  if (last === "GET") return reply;
-  return confirmsSet || last === "NX" || last === "XX" ? optionalText(reply) : undefined;
+  return last === "GET" ? reply : optionalText(reply);
 }
 
 /** Returns the text of `INFO`. A cluster's nodes follow each other. */

@@ -7,14 +7,12 @@ import { ArgumentError } from "../error.js";
 import { type Reply, ReplyError } from "../resp/value.js";
 import { oneOrMany } from "./arguments.js";
 import { Batch } from "./batch.js";
-import { CONFIRMS_SET, SEND, Sender } from "./methods.js";
+import { SEND, Sender } from "./methods.js";
 import { text } from "./replies.js";
 import type { Arguments } from "./types.js";
 
 /** A reserved connection, from `Redis.session`. If it is lost, so are the watched keys (`session_lost`): start a new session. */
-export class CommandSession<Text = string, Stored = void> extends Sender<Text, Stored> {
-  /** @internal */
-  readonly [CONFIRMS_SET]: boolean;
+export class CommandSession<Text = string> extends Sender<Text> {
   readonly #submit: <T>(argv: CommandArgument[]) => Promise<T>;
   /** Whether `MULTI` was sent, and not yet `EXEC` or `DISCARD`. */
   #isQueueing = false;
@@ -22,9 +20,8 @@ export class CommandSession<Text = string, Stored = void> extends Sender<Text, S
   #batchState: "queueing" | "interrupted" | undefined;
 
   /** @internal */
-  constructor(submit: <T>(argv: CommandArgument[]) => Promise<T>, confirmsSet: boolean) {
+  constructor(submit: <T>(argv: CommandArgument[]) => Promise<T>) {
     super();
-    this[CONFIRMS_SET] = confirmsSet;
     this.#submit = submit;
   }
 
@@ -66,15 +63,15 @@ export class CommandSession<Text = string, Stored = void> extends Sender<Text, S
   }
 
   /** Returns a builder of a transaction on this connection. Its `exec` gives `null` if a watched key has changed. */
-  multi(): Batch<null, Text, Stored>;
-  multi(...extra: unknown[]): Batch<null, Text, Stored> {
+  multi(): Batch<null, Text>;
+  multi(...extra: unknown[]): Batch<null, Text> {
     checkNoExtra(extra, "multi()");
-    return new Batch<null, Text, Stored>((commands) => this.#transact(commands), this[CONFIRMS_SET]);
+    return new Batch<null, Text>((commands) => this.#transact(commands));
   }
 
   /** The same as {@link multi}. */
-  transaction(): Batch<null, Text, Stored>;
-  transaction(...extra: unknown[]): Batch<null, Text, Stored> {
+  transaction(): Batch<null, Text>;
+  transaction(...extra: unknown[]): Batch<null, Text> {
     checkNoExtra(extra, "a session's transaction()");
     return this.multi();
   }

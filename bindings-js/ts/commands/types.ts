@@ -161,7 +161,7 @@ export type ResultsOf<Builder> = "~results" extends keyof Builder
   : [];
 
 /** @internal Turns a command's reply into its method's result. */
-export type Conversion = (reply: never, argv: readonly Argument[], confirmsSet: boolean) => unknown;
+export type Conversion = (reply: never, argv: readonly Argument[]) => unknown;
 
 /** @internal A command method. */
 export interface Definition {

@@ -27,7 +27,7 @@ export class Driver implements Listener {
   constructor(machine: ClusterClient, transport: Transport) {
     this.machine = machine;
     this.#transport = transport;
-    machine.useOwnDriver();
+    machine.drainLog();
     this.#closed = new Promise((resolve) => (this.#onClosed = resolve));
   }
 

@@ -13,19 +13,8 @@ export class StoredError extends RaftError {}
 
 /** {@core raft::Error::ProposalDropped} `code` is `proposal_dropped`. */
 export class ProposalDropped extends RaftError {
-  /**
-   * Why the proposal was dropped. A request for a snapshot gets `not_forwarded` on the leader and `transferring` while
-   * one is being installed, both without a {@link nodeId}.
-   */
-  declare readonly refusal: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty" | "conf_change_pending" | "joint" | "not_joint";
-  /**
-   * Why the proposal was dropped, but `empty` for a refused membership change.
-   *
-   * @deprecated Use {@link refusal}.
-   */
-  declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty";
-  /** Why a leader cannot make a membership change now. */
-  declare readonly confChange?: "conf_change_pending" | "joint" | "not_joint";
+  /** Why the proposal was dropped. The last two are for a request for a snapshot, and the three before for a membership change. */
+  declare readonly refusal: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty" | "conf_change_pending" | "joint" | "not_joint" | "is_leader" | "installing_snapshot";
   /** Who leads (`not_forwarded`) or is to lead (`transferring`); 0 otherwise. */
   declare readonly nodeId: NodeId;
 }

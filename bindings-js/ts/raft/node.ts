@@ -74,17 +74,17 @@ export class Node {
    * @throws {StoredError}
    * @throws {MembershipError}
    */
-  constructor(config: Config, stored: Stored, options: { readonly groupId: number | undefined });
-  /** @deprecated Accepts another group's disk. Pass `groupId`. */
-  constructor(config: Config, stored: Stored, options?: { readonly groupId?: number | undefined });
-  constructor(config: Config, stored: Stored, options: { readonly groupId?: number | undefined } = {}) {
+  constructor(config: Config, stored: Stored, options: { readonly groupId: number | undefined }) {
     // A clone and a state bring their own.
     if (config instanceof Handle) {
       this.#handle = config;
       return;
     }
-    if (typeof options === "number") throw new ArgumentError(`options must be an object, as in new Node(config, stored, { groupId: ${String(options)} })`);
-    checkFields(options, "options", { groupId: true });
+    if (typeof options !== "number") checkFields(options ?? {}, "options", { groupId: true });
+    if (!Object.hasOwn(options ?? {}, "groupId")) {
+      const example = typeof options === "number" ? String(options) : "7";
+      throw new ArgumentError(`a node needs the ID of its group, as in new Node(config, stored, { groupId: ${example} }); pass undefined as groupId for a group that was started without one`);
+    }
     const { groupId } = options;
     if (groupId !== undefined && !(Number.isSafeInteger(groupId) && groupId >= 0)) throw new ArgumentError(`options.groupId must be a whole number, or undefined for none; found ${describe(groupId)}`);
     const inbox = packed(() => {
@@ -101,7 +101,7 @@ export class Node {
    */
   static fromState(state: Uint8Array): Node {
     if (!(isBytes(state))) throw new ArgumentError(`state must be a Uint8Array, found ${describe(state)}`);
-    return new Node(new Handle("Node", () => made(raw.node_from_state(toInbox(state)))) as never, {});
+    return new Node(new Handle("Node", () => made(raw.node_from_state(toInbox(state)))) as never, {}, undefined as never);
   }
 
   /** {@summary raft::Node::poll} */
@@ -434,7 +434,7 @@ export class Node {
   /** A node in the same state, which goes its own way from here. */
   clone(): Node {
     const node = this.#handle.live;
-    return new Node(new Handle("Node", () => node.copy()) as never, {});
+    return new Node(new Handle("Node", () => node.copy()) as never, {}, undefined as never);
   }
 
   /** Gives back the memory that the node holds. Each further use throws a {@link FreedError}; freeing twice is harmless. */

@@ -56,12 +56,7 @@ interface Ballot {
 
 type Of<Event extends string, Fields = unknown> = { readonly event: Event } & Readonly<Fields>;
 
-/**
- * {@core raft::Trace} `event` names it, and determines the other fields.
- *
- * A driver that skips its own membership change also gets `conf_change_skipped`, with an `index`, and a leader whose
- * disk hangs `disk_overdue`. This union leaves them out, so that exhaustive switches keep compiling.
- */
+/** {@core raft::Trace} `event` names it, and determines the other fields. */
 export type Trace =
   // The node's life.
   | Of<"started", { voters: readonly NodeId[]; term: number; committed: number; applied: number; last: EntryId }>
@@ -101,10 +96,11 @@ export type Trace =
   // Membership.
   | Of<"config_switched" | "auto_leave_proposed" | "auto_leave_dropped", { config: TracedMembership }>
   | Of<"conf_change_ignored", { kind: EntryKind; change: ConfChange; config: TracedMembership; reason: ConfChangeRefusal }>
+  | Of<"conf_change_skipped", { index: number }>
   // Proposals and reads.
   | Of<"proposal_dropped", { term: number; reason: Dropped }>
   | Of<"read_dropped", { term: number }>
-  | Of<"read_postponed" | "quorum_lost">
+  | Of<"read_postponed" | "quorum_lost" | "disk_overdue">
   // Transfers of leadership.
   | Of<"transfer_started" | "transfer_already_running", { to: NodeId; term: number }>
   | Of<"transfer_replaced", { from: NodeId; term: number }>

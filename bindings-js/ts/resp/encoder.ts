@@ -338,7 +338,7 @@ function putValue(root: unknown): boolean {
     const children = putOne(value);
     if (children !== undefined) {
       const container = value as object;
-      if (open.has(container)) throw new EncodeError("cyclic_value", "the value contains itself");
+      if (open.has(container)) throw new EncodeError("circular_reference", "the value contains itself");
       open.add(container);
       levels.push({ container, rest: children });
     }

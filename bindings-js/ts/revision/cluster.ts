@@ -29,11 +29,9 @@ export interface ClusterConfig {
   readonly seed?: number | undefined;
   /** Whether to omit the header `Grpc-Metadata-hasleader`, which etcd does not allow from web pages. Default false. */
   readonly isBrowser?: boolean | undefined;
-  /** Whether to speak gRPC. Send the requests over HTTP/2 then, and report their status to {@link ClusterClient.trailers}. Default false. */
-  readonly isGrpc?: boolean | undefined;
   /**
-   * Lets the client choose each request's protocol and connections, so that it can leave a failed member behind a balancer. Obey a request's `pool`
-   * and `generation` then, and send one that has a `message` over HTTP/2. Default none.
+   * Lets the client choose each request's protocol and connections, so that it can leave a failed member behind a balancer. Obey a request's `pool`,
+   * `generation` and `staysOpen` then. Send one that has a `message` over HTTP/2, and report its status to {@link ClusterClient.trailers}. Default none.
    */
   readonly protocol?: "auto" | "json" | "grpc" | undefined;
 }
@@ -64,13 +62,14 @@ export interface HttpRequest {
   readonly body: string;
   /** The body of a gRPC request: a message with its length prefix. */
   readonly message?: Uint8Array;
-  /** @internal Whether more messages follow. */
+  /** Whether to leave the gRPC request open after `message`, for outputs of the kind `write`. */
   readonly staysOpen?: boolean;
 }
 
 /**
  * An action or an event from a {@link ClusterClient}. Handle outputs in order.
  *
+ * - `write`: append `messages` to that open gRPC request.
  * - `abort`: abort that HTTP exchange.
  * - `done`: a call has completed with a `response` (JSON text for `callRaw`) or an `error`, or a cancelled recipe has released its lease.
  * - `ready`: a recipe has new events or has failed. Call {@link ClusterClient.nextEvent} until it has none.
@@ -78,6 +77,7 @@ export interface HttpRequest {
  */
 export type ClusterOutput =
   | HttpRequest
+  | { readonly kind: "write"; readonly stream: number; readonly messages: Uint8Array }
   | { readonly kind: "abort"; readonly stream: number }
   | {
       readonly kind: "done";
@@ -88,11 +88,8 @@ export type ClusterOutput =
   | { readonly kind: "ready"; readonly id: number }
   | { readonly kind: "closed" };
 
-/** @internal The outputs after {@link ClusterClient.useOwnDriver}. */
-export type DriverOutput =
-  | ClusterOutput
-  | { readonly kind: "write"; readonly stream: number; readonly messages: Uint8Array }
-  | { readonly kind: "log"; readonly line: string };
+/** @internal The outputs after {@link ClusterClient.drainLog}. */
+export type DriverOutput = ClusterOutput | { readonly kind: "log"; readonly line: string };
 
 const FAILURES = ["not_sent", "rejected", "exhausted", "lost"] as const;
 /**
@@ -111,7 +108,6 @@ const settings = struct<ClusterConfig>(
     maxInFlight: count(64),
     seed: count(),
     isBrowser: flag,
-    isGrpc: flag,
     protocol: optional(text),
   },
   ["endpoints"],
@@ -270,9 +266,9 @@ export class ClusterClient {
     this.#run({}, (client) => client.failed_with(stream, name, wasConnected, cause, now));
   }
 
-  /** @internal Lets watches and keep-alives share streams. {@link drain} then returns {@link DriverOutput}s. */
-  useOwnDriver(): void {
-    this.#run({}, (client) => client.use_own_driver());
+  /** @internal Makes {@link drain} return the lines of the log too. */
+  drainLog(): void {
+    this.#run({}, (client) => client.drain_log());
   }
 
   /** {@core revision::cluster::ClusterClient::tick} */

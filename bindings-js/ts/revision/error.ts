@@ -14,8 +14,8 @@ import type { Refusal } from "../call.js";
  * `proposal_dropped`, `server_stopped`, `timeout`, `timeout_due_to_leader_fail`, `timeout_due_to_connection_lost`,
  * `timeout_wait_applied_index`, `unhealthy_cluster`, `corrupt_cluster`, `not_supported_for_learner`; and `server` for what is none of these.
  *
- * From the client of a cluster: `unreachable`, `connection_rejected`, `closed`, `invalid_argument`, and `unknown_outcome`. After that one,
- * and after `no_space`, a write may have been applied.
+ * From the client of a cluster: `unreachable`, `connection_rejected`, `invalid_response`, `closed`, `invalid_argument`, and `unknown_outcome`.
+ * After that one, and after `no_space`, a write may have been applied.
  */
 export class RevisionError extends QuorateError {
   /** The number that gRPC has for it, if etcd would say it. */

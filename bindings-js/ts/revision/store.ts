@@ -6,7 +6,7 @@ import { checkCount, checkData } from "../instance.js";
 import { ALL, ask, call, checkState, left, leftText, made, packedArguments, put } from "./call.js";
 import { checkInt, int, optional, struct } from "./codec.js";
 import { type StoreOutput, storeOutputs } from "./output.js";
-import { type Now, type Options, checkNoOthers, checkOperands, fieldsOf, timeOf, withRequest, withUsage } from "./short-forms.js";
+import { type Now, type Options, checkNoOthers, checkOperands, fieldsOf, timeOf, withRequest, withUsage } from "./arguments.js";
 import * as types from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
@@ -26,17 +26,14 @@ export function prefixEnd(prefix: types.Data): Uint8Array {
 /**
  * {@members revision::Store} etcd's multi-version key-value store, with watches and leases.
  *
- * Requests are methods, and return immediately. Each takes etcd's request, as in `put({ key, value, prev_kv })`, or the
- * arguments of Python's method, as in `put(key, value, { prevKv })`. Responses have etcd's fields.
+ * Requests are methods, and return immediately. Each takes the arguments of Python's method, as in
+ * `put(key, value, { prevKv })`, and {@link apply} takes etcd's whole request. Responses have etcd's fields.
  *
- * Watch responses and expired leases come
- * from {@link drain}. Times are milliseconds of any monotonic clock, and affect only leases and progress notifications.
+ * Watch responses and expired leases come from {@link drain}. Times are milliseconds of any monotonic clock, and affect only leases and progress notifications.
  *
  * It holds WebAssembly memory until `free()` is called or it is garbage-collected.
  */
 export class Store {
-  // A method's first overload has all its forms, so that a subclass may override only the one that takes a request. The
-  // second has that form alone, for callers such as `map`, which pass further arguments.
   readonly #handle: Handle<raw.RawStore>;
 
   /** {@core new} */
@@ -85,21 +82,19 @@ export class Store {
     ...args:
       | [key: types.Data, options?: Options<types.RangeRequest, "key">]
       | [key: types.Data, rangeEnd: types.Data | undefined, options?: Options<types.RangeRequest, "key" | "range_end">]
-      | [request: types.RangeRequest]
   ): types.RangeResponse;
-  range(request: types.RangeRequest): types.RangeResponse;
   range(...args: unknown[]): types.RangeResponse {
     return withRequest("range(key, rangeEnd, options)", args, (range) => this.apply({ range }).range!);
   }
 
   /** The value of a key as it is, or as it was at a revision; `undefined` if there is none. */
-  get(key: types.Data, revision?: types.Int | { readonly revision?: types.Int }): Uint8Array | undefined;
+  get(key: types.Data, options?: { readonly revision?: types.Int }): Uint8Array | undefined;
   get(key: types.Data, ...args: unknown[]): Uint8Array | undefined {
     return withUsage("get(key, { revision })", () => {
-      const { revision = 0, ...others } = fieldsOf(["revision"], args);
+      const { revision = 0, ...others } = fieldsOf([], args);
       checkNoOthers(others);
       checkData(key, "key");
-      return this.range({ key, revision: checkInt(revision, "revision") }).kvs[0]?.value;
+      return this.apply({ range: { key, revision: checkInt(revision, "revision") } }).range!.kvs[0]?.value;
     });
   }
 
@@ -112,9 +107,7 @@ export class Store {
     ...args:
       | [key: types.Data, options: Options<types.PutRequest, "key">]
       | [key: types.Data, value?: types.Data, options?: Options<types.PutRequest, "key" | "value">]
-      | [request: types.PutRequest]
   ): types.PutResponse;
-  put(request: types.PutRequest): types.PutResponse;
   put(...args: unknown[]): types.PutResponse {
     return withRequest("put(key, value, options)", args, (put) => this.apply({ put }).put!);
   }
@@ -128,9 +121,7 @@ export class Store {
     ...args:
       | [key: types.Data, options?: Options<types.DeleteRangeRequest, "key">]
       | [key: types.Data, rangeEnd: types.Data | undefined, options?: Options<types.DeleteRangeRequest, "key" | "range_end">]
-      | [request: types.DeleteRangeRequest]
   ): types.DeleteRangeResponse;
-  deleteRange(request: types.DeleteRangeRequest): types.DeleteRangeResponse;
   deleteRange(...args: unknown[]): types.DeleteRangeResponse {
     return withRequest("deleteRange(key, rangeEnd, options)", args, (request) => this.apply({ delete_range: request }).delete_range!);
   }
@@ -144,13 +135,12 @@ export class Store {
     ...args:
       | [compare: readonly types.Compare[], success?: readonly types.RequestOp[], failure?: readonly types.RequestOp[]]
       | [compare: readonly types.Compare[], success: readonly types.RequestOp[], options: Pick<types.TxnRequest, "failure">]
-      | [request: types.TxnRequest]
   ): types.TxnResponse;
-  txn(request: types.TxnRequest): types.TxnResponse;
   txn(...args: unknown[]): types.TxnResponse {
-    // A request object keeps etcd's meaning, which ignores the other operands.
-    checkOperands(args[0]);
-    return withRequest("txn(compare, success, failure)", args, (txn) => this.apply({ txn }).txn!);
+    return withRequest("txn(compare, success, failure)", args, (txn: types.TxnRequest) => {
+      checkOperands(txn.compare);
+      return this.apply({ txn }).txn!;
+    });
   }
 
   /**
@@ -158,12 +148,7 @@ export class Store {
    *
    * @throws {RevisionError} `compacted`, `future_revision`
    */
-  compact(
-    ...args:
-      | [revision: types.Int, options?: Options<types.CompactionRequest, "revision">]
-      | [request: types.CompactionRequest]
-  ): types.HeaderResponse;
-  compact(request: types.CompactionRequest): types.HeaderResponse;
+  compact(revision: types.Int, options?: Options<types.CompactionRequest, "revision">): types.HeaderResponse;
   compact(...args: unknown[]): types.HeaderResponse {
     return withRequest("compact(revision, options)", args, (compact) => this.apply({ compact }).compact!);
   }
@@ -173,7 +158,7 @@ export class Store {
    *
    * @throws {RevisionError} `compacted`, `future_revision`
    */
-  hashKv(request?: types.HashKvRequest | types.Int): types.HashKvResponse;
+  hashKv(revision?: types.Int): types.HashKvResponse;
   hashKv(...args: unknown[]): types.HashKvResponse {
     return withRequest("hashKv(revision)", args, (request) => this.apply({ hash_kv: request }).hash_kv!);
   }
@@ -188,9 +173,7 @@ export class Store {
     ...args:
       | [ttl: types.Int, options: { readonly id?: types.Int; readonly now: number }]
       | [ttl: types.Int, id: types.Int, options: { readonly now: number }]
-      | [request: types.LeaseGrantRequest, now: Now]
   ): types.LeaseResponse;
-  leaseGrant(request: types.LeaseGrantRequest, now: Now): types.LeaseResponse;
   leaseGrant(...args: unknown[]): types.LeaseResponse {
     const store = this.#handle.live;
     return withRequest("leaseGrant(ttl, id, { now })", args, (request, now) => {
@@ -206,17 +189,12 @@ export class Store {
    *
    * @throws {RevisionError} `lease_not_found`
    */
-  leaseRevoke(request: types.LeaseRequest | types.Int): types.HeaderResponse;
+  leaseRevoke(id: types.Int): types.HeaderResponse;
   leaseRevoke(...args: unknown[]): types.HeaderResponse {
     return withRequest("leaseRevoke(id)", args, (request) => this.apply({ lease_revoke: request }).lease_revoke!);
   }
 
-  leaseKeepAlive(
-    ...args:
-      | [id: types.Int, options: { readonly now: number }]
-      | [request: types.LeaseRequest, now: Now]
-  ): types.LeaseResponse;
-  leaseKeepAlive(request: types.LeaseRequest, now: Now): types.LeaseResponse;
+  leaseKeepAlive(id: types.Int, options: { readonly now: number }): types.LeaseResponse;
   leaseKeepAlive(...args: unknown[]): types.LeaseResponse {
     return withRequest("leaseKeepAlive(id, { now })", args, (request, now) => this.apply({ lease_keep_alive: request }, now).lease_keep_alive!);
   }
@@ -245,12 +223,7 @@ export class Store {
     return store.#handle.live;
   }
 
-  leaseTimeToLive(
-    ...args:
-      | [id: types.Int, options: { readonly keys?: boolean; readonly now: number }]
-      | [request: types.LeaseTimeToLiveRequest, now: Now]
-  ): types.LeaseTimeToLiveResponse;
-  leaseTimeToLive(request: types.LeaseTimeToLiveRequest, now: Now): types.LeaseTimeToLiveResponse;
+  leaseTimeToLive(id: types.Int, options: { readonly keys?: boolean; readonly now: number }): types.LeaseTimeToLiveResponse;
   leaseTimeToLive(...args: unknown[]): types.LeaseTimeToLiveResponse {
     return withRequest("leaseTimeToLive(id, { now })", args, (request, now) => this.apply({ lease_time_to_live: request }, now).lease_time_to_live!);
   }
@@ -294,9 +267,7 @@ export class Store {
     ...args:
       | [key: types.Data, options?: Options<types.WatchCreateRequest, "key">]
       | [key: types.Data, rangeEnd: types.Data | undefined, options?: Options<types.WatchCreateRequest, "key" | "range_end">]
-      | [request: types.WatchCreateRequest]
   ): void;
-  watch(stream: number, request: types.WatchCreateRequest): void;
   watch(stream: number, ...args: unknown[]): void {
     const store = this.#handle.live;
     const usage = "watch(stream, key, rangeEnd, options)";
@@ -364,17 +335,11 @@ export class Store {
     return Number.isNaN(at) ? undefined : at;
   }
 
-  setPrimary(
-    primary: boolean,
-    ...args:
-      | [options: { readonly now: number; readonly extraMs?: number }]
-      | [now: number, extraMs?: number]
-  ): void;
-  setPrimary(primary: boolean, now: number, extraMs?: number): void;
+  setPrimary(primary: boolean, options: { readonly now: number; readonly extraMs?: number }): void;
   setPrimary(primary: boolean, ...args: unknown[]): void {
     const store = this.#handle.live;
     withUsage("setPrimary(primary, { now, extraMs })", () => {
-      const { now, extra_ms: extraMs = 0, ...others } = fieldsOf(["now", "extraMs"], args);
+      const { now, extra_ms: extraMs = 0, ...others } = fieldsOf([], args);
       checkNoOthers(others);
       checkFlag(primary, "primary");
       checkCount(now, "now");

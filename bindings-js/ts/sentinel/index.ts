@@ -7,6 +7,7 @@ export { driverDirectives, rewriteConfig, scriptPaths } from "./files.js";
 export type {
   ClientReply,
   Close,
+  CloseClient,
   Connect,
   DiscoveryConnect,
   DiscoveryOutput,

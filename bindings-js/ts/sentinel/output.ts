@@ -49,8 +49,12 @@ export interface ClientReply {
   readonly client: number;
   /** For its socket, in the protocol that it speaks. */
   readonly bytes: Uint8Array;
-  /** Close the connection after the replies so far: `CLIENT KILL`, a deleted user, or `maxclients`. `bytes` is empty then. */
-  readonly close?: true;
+}
+
+/** {@core sentinel::Output::CloseClient} */
+export interface CloseClient {
+  readonly kind: "close_client";
+  readonly client: number;
 }
 
 /** {@core sentinel::Output::Event} */
@@ -99,7 +103,7 @@ export interface Traced {
 }
 
 /** {@core sentinel::Output} It comes from a {@link Sentinel}, and `kind` identifies the type. */
-export type Output = Connect | Close | Send | Persist | ClientReply | SentinelEvent | RunScript | KillScript | Resolve | Exit | Traced;
+export type Output = Connect | Close | Send | Persist | ClientReply | CloseClient | SentinelEvent | RunScript | KillScript | Resolve | Exit | Traced;
 
 /** {@core sentinel::discovery::Output::Connect} */
 export interface DiscoveryConnect {

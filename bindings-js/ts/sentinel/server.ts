@@ -90,16 +90,14 @@ export class Sentinel {
    * @throws {SentinelError} `invalid_config`
    * @throws {LineError}
    */
-  constructor(config: Config, options: { readonly lines?: Iterable<string>; readonly now?: number });
-  constructor(config: Config, lines?: Iterable<string>, now?: number);
-  constructor(config: Config, second: Iterable<string> | { readonly lines?: Iterable<string>; readonly now?: number } = [], time = 0) {
+  constructor(config: Config, options: { readonly lines?: Iterable<string>; readonly now?: number } = {}) {
     // A clone and a state bring their own.
     if (config instanceof Handle) {
       this.#handle = config;
       return;
     }
-    const isList = typeof second !== "object" || second === null || Symbol.iterator in second;
-    const { lines = [], now = time, ...others } = isList ? { lines: second as Iterable<string> } : second;
+    if (typeof options !== "object" || options === null || Symbol.iterator in options) throw new ArgumentError("options must be an object; the call is new Sentinel(config, { lines, now })");
+    const { lines = [], now = 0, ...others } = options;
     for (const name of Object.keys(others)) throw new ArgumentError(`${name} is no option; the call is new Sentinel(config, { lines, now })`);
     checkTime(now, "now");
     const json = settings(config, "config");

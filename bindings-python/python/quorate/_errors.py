@@ -180,7 +180,7 @@ class ProposalDropped(RaftError):
     reason: str
     """The reason: ``no_leader``, ``not_forwarded``, ``removed``, ``transferring``, ``uncommitted_limit`` or ``empty``.
     For a membership change, also ``conf_change_pending``, ``joint`` or ``not_joint``. A request for a snapshot gets
-    ``not_forwarded`` on the leader and ``transferring`` while one is being installed, both without a ``node_id``.
+    ``is_leader`` or ``installing_snapshot``.
     """
     node_id: int
     """The ID of the leader (``not_forwarded``) or of the transfer's target (``transferring``); otherwise 0."""
@@ -596,7 +596,8 @@ class RevisionError(_CodedError, ValueError):
     ``duplicate_key``, ``invalid_sort_option``, ``compacted``, ``future_revision``, ``lease_not_found``,
     ``lease_exists``, ``lease_ttl_too_large``.
 
-    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``, ``closed``.
+    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``, ``closed``, and
+    ``invalid_response`` if something other than etcd has refused the request.
 
     For malformed input: ``invalid_argument``, ``invalid_message``, ``invalid_snapshot``, ``invalid_state``.
 

@@ -22,17 +22,6 @@ if TYPE_CHECKING:
 # A fork cannot wait for ever: it may hold a lock that the import needs, such as that of `logging`.
 _FORK_WAIT_MS = 2_000
 
-FORMER_MODULES = {
-    "quorate._client": "quorate._records.client",
-    "quorate._cluster": "quorate._records.cluster",
-    "quorate._gateway": "quorate._records.gateway",
-    "quorate._node": "quorate._records.cluster_node",
-    "quorate._raft": "quorate._records.raft",
-    "quorate._sim": "quorate._records.sim",
-    "quorate._values": "quorate._records.resp",
-}
-"""The names that pickles have for private modules, and those modules' own names."""
-
 _loading_threads: list[int] = []
 
 
@@ -81,17 +70,6 @@ def load(name: str) -> ModuleType:
         _signal.pthread_sigmask(_signal.SIG_SETMASK, mask)
 
 
-def add_former_name(name: str) -> None:
-    """Registers a loaded module under its name in `FORMER_MODULES`, if it has one.
-
-    `inspect`, `typing` and `pydoc` look a definition's module up without importing it.
-    """
-    for former, current in FORMER_MODULES.items():
-        if current == name:
-            module = sys.modules.setdefault(former, sys.modules[name])
-            setattr(sys.modules["quorate"], former.removeprefix("quorate."), module)
-
-
 class DeferredTyping:
     """Stands in for `typing` in annotations, and loads it only if a tool such as `typing.get_type_hints` evaluates them."""
 
@@ -102,7 +80,7 @@ class DeferredTyping:
 
 
 class _SameModules:
-    """An import hook that gives a private module's first copy to whoever imports it again, or by its former name.
+    """An import hook that gives a private module's first copy to whoever imports it again.
 
     `mock.patch.dict(sys.modules)`, pyfakefs and pytester remove the modules that were loaded while they were active. A
     second copy would have other classes than those which Rust keeps, so ``except`` and ``is`` would stop matching.
@@ -110,7 +88,7 @@ class _SameModules:
 
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
         first = _removed_copy(name)
-        if first is None and name not in FORMER_MODULES:
+        if first is None:
             return None
         from importlib.machinery import ModuleSpec
 
@@ -121,9 +99,7 @@ class _SameModules:
 
     def exec_module(self, module: ModuleType) -> None:
         assert module.__spec__ is not None
-        name = module.__name__
-        sys.modules[name] = module.__spec__.loader_state or load(FORMER_MODULES[name])
-        add_former_name(name)
+        sys.modules[module.__name__] = module.__spec__.loader_state
 
 
 def _removed_copy(name: str) -> ModuleType | None:

@@ -1,10 +1,10 @@
-"""Keeps the pickles of the package's classes the same in all releases."""
+"""Names the package's classes in pickles, and reads the pickles of earlier releases."""
 
 from __future__ import annotations
 
 from _collections_abc import Iterable, Mapping, Sequence
 
-from ._lazy import FORMER_MODULES, DeferredTyping, add_former_name
+from ._lazy import DeferredTyping
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -20,12 +20,6 @@ def publish(module: str, classes: Iterable[type]) -> None:
     """
     for class_ in classes:
         class_.__module__ = module
-
-
-def keep_former_module(module: str, definitions: Iterable[typing.Any]) -> None:
-    """Makes pickles name one of `FORMER_MODULES` as the home of these classes and functions."""
-    add_former_name(FORMER_MODULES[module])
-    publish(module, definitions)
 
 
 def own_classes(namespace: Mapping[str, typing.Any]) -> list[type]:

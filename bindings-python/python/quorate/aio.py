@@ -317,7 +317,7 @@ class Redis(AsyncCommands[String], Observable):
     ) -> AsyncIterator[Subscription[String]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``async with`` block ends.
 
-        Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event
+        Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. That is an event
         and a log line, and `Messages.missed` counts them.
         """
         messages = Subscription[String](limit, channel_list(channels, patterns, sharded))
@@ -473,14 +473,6 @@ class Redis(AsyncCommands[String], Observable):
 
     def _drivers(self) -> list[Driver]:
         return [self._latest_driver] if self._latest_driver else []
-
-
-# Both were released as coroutine functions, which is how `unittest.mock` tells that their results are awaited.
-for _method in (Redis.pipeline, Redis.transaction):
-    if sys.version_info >= (3, 12):
-        inspect.markcoroutinefunction(_method)
-    else:
-        vars(_method)["_is_coroutine"] = vars(asyncio.coroutines)["_is_coroutine"]
 
 
 class Session(AsyncCommands[String]):

@@ -274,7 +274,7 @@ class Redis(BlockingCommands[String], Observable):
     ) -> Iterator[Subscription[String]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``with`` block ends.
 
-        Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event
+        Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. That is an event
         and a log line, and `Messages.missed` counts them.
         """
         messages = Subscription[String](self, limit, channel_list(channels, patterns, sharded))

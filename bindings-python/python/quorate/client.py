@@ -8,7 +8,6 @@ from ._errors import ClientError
 from ._quorate import RedisClient as Client
 from ._quorate import command_name, script_hash
 from ._records.client import (
-    AnyClientOutput,
     ClientOutput,
     Close,
     Connect,
@@ -30,7 +29,6 @@ from ._records.client import (
 )
 
 __all__ = [
-    "AnyClientOutput",
     "Client",
     "ClientError",
     "ClientOutput",

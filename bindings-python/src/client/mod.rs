@@ -40,7 +40,7 @@ use crate::resp::value::{Replies, Settings};
 ///   ``replica``, ``any`` or ``zone:NAME``). The manual lists the others.
 /// - `tls`: whether to use TLS even if the URL's scheme does not ask for it.
 /// - `sentinel_tls`: the same for sentinels alone.
-/// - `credential_provider`: whether the credentials come from answers to `CredentialsNeeded`. Use `drain_all` then.
+/// - `credential_provider`: whether the credentials come from answers to `CredentialsNeeded`.
 /// - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`.
 ///
 /// Raises `ClientError` (code ``invalid_url``) if the URL is malformed, or contradicts the other arguments.
@@ -67,7 +67,6 @@ struct Machine {
     client: client::Client,
     replies: Replies,
     has_events: bool,
-    has_credential_provider: bool,
     large_arguments: LargeArguments,
     large_replies: LargeReplies,
     /// The requests whose large arguments, if any, are about to be released.
@@ -87,17 +86,6 @@ typed_result!(
     type_hint_subscript!(
         type_hint_identifier!("builtins", "list"),
         type_hint_identifier!("quorate._records.client", "ClientOutput")
-    )
-);
-
-pub(crate) struct AllOutputs<'py>(Bound<'py, PyList>);
-
-typed_result!(
-    AllOutputs,
-    PyList,
-    type_hint_subscript!(
-        type_hint_identifier!("builtins", "list"),
-        type_hint_identifier!("quorate._records.client", "AnyClientOutput")
     )
 );
 
@@ -199,7 +187,6 @@ impl RedisClient {
             client: client::Client::with_seed(config, seed),
             replies: Replies::new(py, settings)?,
             has_events: false,
-            has_credential_provider: credential_provider,
             large_arguments: LargeArguments::default(),
             large_replies: LargeReplies::default(),
             ended: Vec::new(),
@@ -469,26 +456,11 @@ impl RedisClient {
         Ok(())
     }
 
-    /// Returns all pending outputs, as long as none can be an event or a request for credentials.
-    ///
-    /// Deprecated: use `drain_all`.
-    ///
-    /// Raises `ClientError` (code ``invalid_argument``) if events or a credential provider are on.
-    fn drain<'py>(&self, py: Python<'py>) -> PyResult<Outputs<'py>> {
-        let machine = &mut *self.0.lock(py)?;
-        if machine.has_events || machine.has_credential_provider {
-            return Err(invalid_argument(
-                "events and a credential provider need drain_all in place of drain".into(),
-            ));
-        }
-        machine.drain(py).map(Outputs)
-    }
-
     /// Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
     ///
     /// Later releases may add more kinds. Ignore those that you do not know.
-    fn drain_all<'py>(&self, py: Python<'py>) -> PyResult<AllOutputs<'py>> {
-        self.0.lock(py)?.drain(py).map(AllOutputs)
+    fn drain_all<'py>(&self, py: Python<'py>) -> PyResult<Outputs<'py>> {
+        self.0.lock(py)?.drain(py).map(Outputs)
     }
 
     /// Returns the current statistics. The cost grows with the number of requests in flight.

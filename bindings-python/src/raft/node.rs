@@ -45,9 +45,8 @@ pub(crate) struct Node(Lock<raft::Node>);
 
 #[pymethods]
 impl Node {
-    /// Deprecated without `group_id`: accepts another group's disk; pass an ID, or None for a group without one.
     #[new]
-    #[pyo3(signature = (config, stored, *, group_id=None))]
+    #[pyo3(signature = (config, stored, *, group_id))]
     fn new(config: Config, stored: Stored, group_id: Option<u64>) -> PyResult<Self> {
         let node = match group_id {
             Some(group_id) => raft::Node::with_group_id(config.0, stored.0, group_id),
@@ -117,7 +116,7 @@ impl Node {
     /// `propose_conf_change`, or `InvalidMessage` for a membership change that cannot be decoded.
     ///
     /// >>> from quorate.raft import Config, Entry, Node, Stored
-    /// >>> node = Node(Config(id=1, seed=42), Stored.group([1]))
+    /// >>> node = Node(Config(id=1, seed=42), Stored.group([1]), group_id=7)
     /// >>> node.campaign()
     /// >>> node.persisted(node.drain()[-1].ticket)
     /// >>> node.propose_entries([Entry(0, 0, data=b"x = 1", context=b"urgent")])

@@ -18,7 +18,7 @@ typed_result!(
     type_hint_identifier!("quorate._records.gateway", "GatewayOutput")
 );
 
-/// An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy`.
+/// An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy_at`.
 ///
 /// Call `accept` for each client connection, pass incoming bytes to `received`, call `tick` at `next_tick_ms`, and
 /// carry out the outputs of `drain`. All times, such as `now`, are milliseconds of a monotonic clock.
@@ -34,20 +34,6 @@ impl Gateway {
         Ok(Self(Lock::new(gateway::Gateway::of_store(
             store.0.lock(py)?.clone(),
             url,
-        ))))
-    }
-
-    /// Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
-    ///
-    /// It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members.
-    ///
-    /// Deprecated: clients that read the member list bypass the proxy; use `of_proxy_at`.
-    #[expect(deprecated, reason = "it wraps the deprecated call")]
-    #[staticmethod]
-    #[pyo3(signature = (members, *, timeout_ms=5_000, cache_ms=1_000))]
-    fn of_proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Self {
-        Self(Lock::new(gateway::Gateway::of_proxy(proxy(
-            members, timeout_ms, cache_ms,
         ))))
     }
 

@@ -83,8 +83,7 @@ impl EtcdPools {
 
 impl EtcdPools {
     fn of(py: Python<'_>, client: cluster::ClusterClient) -> PyResult<Self> {
-        let mut http = HttpClient::new(client);
-        http.keep_streams_open();
+        let http = HttpClient::new(client);
         Ok(Self {
             pools: Lock::new(Pools::new(&http).map_err(exception)?),
             machine: Py::new(py, ClusterClient(Lock::new(http)))?,

@@ -78,11 +78,9 @@
 //! ready socket. At [`Config::max_connections`], a connection is `Queued` until it can take over a socket or open one.
 
 // Design decisions:
-// - Events and credential requests are outputs that a driver must turn on. Released drivers never see an output that
-//   they do not know, and an event that is off is not built.
-// - `from_url` and `createClient` stand beside `connect`. Releases document that its plain `set` gives nothing and its
-//   `pipeline()` is not atomic.
-// - Connect options are a query, not fields of `Connect`. A released enum variant cannot gain fields.
+// - Events and credential requests are outputs that a driver must turn on, so an event that is off is not built.
+// - `from_url` and `createClient` stand beside `connect`, because they have the defaults of redis-py and node-redis.
+// - Connect options are a query, not fields of `Connect`. Most drivers need none of them.
 // - A cluster's plain command is registered with the router only when the router next changes (`routed.rs`).
 //   Registering costs more than all the rest of a command. A property test compares both ways.
 // - A large argument is an empty string in queues and the router, and the driver holds its bytes (`large_values.rs`).
@@ -137,4 +135,4 @@ pub use settings::address_map::AddressMapping;
 pub use settings::config::{Config, Servers};
 pub use settings::endpoint_type::EndpointType;
 pub use settings::url::UrlError;
-pub use subscriptions::{MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES};
+pub use subscriptions::{MAX_UNREAD_BYTES, MESSAGE_OVERHEAD};

@@ -39,9 +39,6 @@ fn end_unwanted(queue: &mut RequestQueue, (channels, name): &Subscription) {
 /// [`MESSAGE_OVERHEAD`]. That holds any burst that a server buffers by default.
 pub const MAX_UNREAD_BYTES: usize = 128 << 20;
 
-/// The number of unread messages that a driver should keep, however large they are.
-pub const MIN_UNREAD_MESSAGES: usize = 10_000;
-
 /// The bytes that an unread message counts for, beside its channel and its payload.
 pub const MESSAGE_OVERHEAD: usize = 128;
 

@@ -2,8 +2,8 @@
 
 use super::config::ConfigError;
 use super::membership::MembershipError;
-use super::message::{MessageKind, NONE, NodeId};
-use super::trace::{ConfChangeRefusal, Dropped};
+use super::message::{MessageKind, NodeId};
+use super::trace::Dropped;
 
 /// The reason why a Raft node rejected an input. The node's state is unchanged, except after [`Error::Corrupt`] and
 /// [`Error::SnapshotOverdue`].
@@ -19,10 +19,6 @@ pub enum Error {
     /// A proposal was dropped. It may be retried, possibly on another node.
     #[error("proposal dropped: {}", .0.text())]
     ProposalDropped(Dropped),
-    /// The leader cannot accept this membership change now. Has the same error code as
-    /// [`ProposalDropped`](Self::ProposalDropped).
-    #[error("proposal dropped: {}", .0.text())]
-    ConfChangeDropped(ConfChangeRefusal),
     /// The change with which the leader itself leaves a joint configuration was reported as applied without a call of
     /// `apply_conf_change`. Unlike other changes, it cannot be declined.
     #[error(
@@ -107,7 +103,7 @@ impl Error {
         match self {
             Self::Config(_) => "invalid_config",
             Self::Stored(_) => "invalid_stored",
-            Self::ProposalDropped(_) | Self::ConfChangeDropped(_) => "proposal_dropped",
+            Self::ProposalDropped(_) => "proposal_dropped",
             Self::ConfChangeSkipped(_) => "conf_change_skipped",
             Self::SnapshotOverdue => "snapshot_overdue",
             Self::ReadDropped => "read_dropped",
@@ -121,24 +117,6 @@ impl Error {
             Self::UselessSnapshot(_) | Self::InvalidSnapshot { .. } => "useless_snapshot",
             Self::State { .. } => "invalid_state",
             Self::Corrupt { .. } => "corrupt",
-        }
-    }
-}
-
-impl Dropped {
-    /// Returns the reason as human-readable text.
-    pub fn text(self) -> &'static str {
-        match self {
-            Self::NoLeader => "no leader is known",
-            Self::NotForwarded { lead: NONE } => {
-                "this node is the leader; transfer leadership, then request the snapshot"
-            }
-            Self::NotForwarded { .. } => "not the leader, and forwarding is disabled",
-            Self::Removed => "this leader was removed from the group",
-            Self::Transferring { to: NONE } => "this node is already installing a snapshot",
-            Self::Transferring { .. } => "leadership transfer in progress",
-            Self::UncommittedLimit => "max_uncommitted_size exceeded",
-            Self::Empty => "it has no entries",
         }
     }
 }

@@ -56,7 +56,7 @@ numbered! {
     EntryKind {
         /// A command for the state machine. A leader starts its term with an empty one.
         Normal = 0,
-        /// An encoded [`ConfChange`]: a single-member change in the legacy format.
+        /// An encoded [`ConfChange`]: a single-member change in raftpb's first format.
         ConfChange = 1,
         /// An encoded [`ConfChangeV2`]: a change of any number of members.
         ConfChangeV2 = 2,
@@ -434,7 +434,7 @@ pub struct ConfChangeSingle {
     pub node_id: NodeId,
 }
 
-/// A change of a single member, in the legacy format. A node takes a [`ConfChangeV2`], which `into` makes of this.
+/// A change of a single member, in raftpb's first format. A node takes a [`ConfChangeV2`], which `into` makes of this.
 ///
 /// Python and JavaScript call this type `ConfChangeV1`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -123,18 +123,6 @@ pub struct Node {
 }
 
 impl Node {
-    /// **Accepts another group's disk, and then differs from its peers silently.** Equals
-    /// [`without_group_id`](Self::without_group_id).
-    ///
-    /// # Errors
-    /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
-    #[deprecated(
-        note = "accepts another group's disk; use `with_group_id`, or `without_group_id` for an existing group"
-    )]
-    pub fn new(config: Config, stored: Stored) -> Result<Self, Error> {
-        Self::without_group_id(config, stored)
-    }
-
     /// Creates a node like [`with_group_id`](Self::with_group_id), in a group that was started without an ID or has
     /// members of etcd or raft-rs. It cannot tell another group's disk from its own.
     ///
@@ -523,8 +511,8 @@ impl Node {
     /// only once it appears in [`Output::Apply`].
     ///
     /// # Errors
-    /// [`Error::ProposalDropped`], [`Error::Corrupt`]. On a leader, [`Error::ConfChangeDropped`] for a change that
-    /// cannot be made now, and [`Error::Membership`] for an invalid one.
+    /// [`Error::ProposalDropped`], also for a change that the leader cannot make now. [`Error::Membership`] on a leader,
+    /// for an invalid change. [`Error::Corrupt`].
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Result<Proposed, Error> {
         self.propose_entries(Vec::from([Entry {
             kind: EntryKind::ConfChangeV2,

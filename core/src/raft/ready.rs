@@ -366,7 +366,12 @@ impl ReadyNode {
     /// # Errors
     /// [`Error::ProposalDropped`], [`Error::Corrupt`].
     pub fn propose_entries(&mut self, entries: Vec<Entry>) -> Result<(), Error> {
-        self.raft.propose(entries)
+        let changes_members = entries.iter().any(Entry::is_conf_change);
+        self.raft.propose(entries)?;
+        if changes_members {
+            self.conf_changes.proposed();
+        }
+        Ok(())
     }
 
     /// Proposes a membership change. An empty change leaves a joint configuration.

@@ -296,7 +296,7 @@ impl Raft {
                 continue;
             };
             if let Some(refusal) = self.conf_change_refusal(&change, pending) {
-                return Err(Error::ConfChangeDropped(refusal));
+                return Err(Error::ProposalDropped(Dropped::ConfChange(refusal)));
             }
             self.members.changed(&change, index).map_err(Error::Membership)?;
             pending = index;

@@ -18,12 +18,11 @@ impl Raft {
     // ---- the follower
 
     pub(super) fn request_snapshot(&mut self) -> Result<(), Error> {
-        // `Dropped` is released as an exhaustive enum, so these two causes are existing reasons without a node.
         if self.role == Role::Leader {
-            return Err(Error::ProposalDropped(Dropped::NotForwarded { lead: NONE }));
+            return Err(Error::ProposalDropped(Dropped::IsLeader));
         }
         if self.log.has_incoming_snapshot() {
-            return Err(Error::ProposalDropped(Dropped::Transferring { to: NONE }));
+            return Err(Error::ProposalDropped(Dropped::InstallingSnapshot));
         }
         if self.lead == NONE {
             return Err(self.dropped(Dropped::NoLeader));

@@ -293,15 +293,14 @@ impl ConfChangeRefusal {
 pub enum Dropped {
     /// No leader is known.
     NoLeader,
-    /// This node is not the leader, and proposal forwarding is disabled. If `lead` is 0, the leader itself has
-    /// requested a snapshot.
+    /// This node is not the leader, and proposal forwarding is disabled.
     NotForwarded {
         /// The leader's ID.
         lead: NodeId,
     },
     /// This node is the leader, but was removed from the group.
     Removed,
-    /// A leadership transfer is in progress. If `to` is 0, a snapshot was requested while one is being installed.
+    /// A leadership transfer is in progress.
     Transferring {
         /// The ID of the transfer target.
         to: NodeId,
@@ -310,6 +309,52 @@ pub enum Dropped {
     UncommittedLimit,
     /// The proposal has no entries.
     Empty,
+    /// The leader cannot accept this membership change now.
+    ConfChange(ConfChangeRefusal),
+    /// The leader itself has requested a snapshot.
+    IsLeader,
+    /// A snapshot was requested while one is being installed.
+    InstallingSnapshot,
+}
+
+impl Dropped {
+    /// Returns a stable code, which is the same in every binding.
+    pub fn code(self) -> &'static str {
+        match self {
+            Self::NoLeader => "no_leader",
+            Self::NotForwarded { .. } => "not_forwarded",
+            Self::Removed => "removed",
+            Self::Transferring { .. } => "transferring",
+            Self::UncommittedLimit => "uncommitted_limit",
+            Self::Empty => "empty",
+            Self::ConfChange(refusal) => refusal.code(),
+            Self::IsLeader => "is_leader",
+            Self::InstallingSnapshot => "installing_snapshot",
+        }
+    }
+
+    /// Returns the reason as human-readable text.
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::NoLeader => "no leader is known",
+            Self::NotForwarded { .. } => "not the leader, and forwarding is disabled",
+            Self::Removed => "this leader was removed from the group",
+            Self::Transferring { .. } => "leadership transfer in progress",
+            Self::UncommittedLimit => "max_uncommitted_size exceeded",
+            Self::Empty => "it has no entries",
+            Self::ConfChange(refusal) => refusal.text(),
+            Self::IsLeader => "this node is the leader; transfer leadership, then request the snapshot",
+            Self::InstallingSnapshot => "this node is already installing a snapshot",
+        }
+    }
+
+    /// Returns the ID of the node to propose to instead: the leader, or the target of a transfer. Otherwise it is 0.
+    pub fn node(self) -> NodeId {
+        match self {
+            Self::NotForwarded { lead: node } | Self::Transferring { to: node } => node,
+            _ => super::message::NONE,
+        }
+    }
 }
 
 /// Collects trace events when enabled. Costs one branch when disabled.
@@ -401,5 +446,8 @@ saved!(enum Dropped {
     3 => Transferring { to },
     4 => UncommittedLimit,
     5 => Empty,
+    6 => ConfChange(refusal),
+    7 => IsLeader,
+    8 => InstallingSnapshot,
 });
 saved!(struct Tracer { on, events });

@@ -187,7 +187,7 @@ pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
     out.0
 }
 
-/// Encodes a single-member change in the legacy format.
+/// Encodes a single-member change in raftpb's first format.
 pub fn encode_change_v1(change: &ConfChange) -> Vec<u8> {
     let mut out = Writer::new();
     out.number(1, change.id);
@@ -390,7 +390,7 @@ pub(super) fn decode_change(entry: &Entry) -> Result<ConfChangeV2, WireError> {
     entry.conf_change().map(Option::unwrap_or_default)
 }
 
-/// Decodes a single-member change in the legacy format.
+/// Decodes a single-member change in raftpb's first format.
 ///
 /// # Errors
 /// [`WireError`].

@@ -61,7 +61,7 @@ impl<'a> Info<'a> {
     }
 }
 
-/// Parses `ip=127.0.0.1,port=6380,...`, or the legacy format `127.0.0.1,6380,...`.
+/// Parses `ip=127.0.0.1,port=6380,...`, or Redis 2.6's format `127.0.0.1,6380,...`.
 fn replica(value: &str) -> Option<(&str, i64)> {
     if !value.contains("ip=") {
         let mut parts = value.split(',');

@@ -255,7 +255,7 @@ impl Sentinel {
                 let port = port.parse().map_err(|_| AddError::BadPort.text())?;
                 ignore_existing(self.add_replica(group, host, port, now)).map(|_| ())
             }
-            // Skip the legacy format, which has no run ID.
+            // Skip Redis' older form, which has no run ID.
             ("known-sentinel", [_, _]) => Ok(()),
             ("known-sentinel", [host, port, run_id]) => {
                 let port = port.parse().map_err(|_| AddError::BadPort.text())?;

@@ -113,8 +113,7 @@ impl Etcd {
             ));
         }
         config.seed ^= RandomState::new().hash_one(std::process::id());
-        let mut client = HttpClient::new(ClusterClient::with_pools(config, protocol)?);
-        client.keep_streams_open();
+        let client = HttpClient::new(ClusterClient::with_pools(config, protocol)?);
         let pools = Pools::new(&client)?;
         Ok(Self {
             driver: Driver::new(client, pools, tls.map(Tls::from).unwrap_or_default()),

@@ -43,8 +43,6 @@ pub enum Output {
 
 /// The connection pools of a client from [`with_pools`](cluster::ClusterClient::with_pools). Pass that client to every
 /// method, and drain [`poll`](Self::poll) after any input to it. Times are in milliseconds.
-///
-/// To start with gRPC, call [`keep_streams_open`](HttpClient::keep_streams_open) before the first operation.
 pub struct Pools {
     endpoints: Vec<Endpoint>,
     links: BTreeMap<u64, Link>,
@@ -108,7 +106,6 @@ impl Pools {
 
     /// Returns the next output, or `None` if there is none. Writes come last, so that each has many requests.
     pub fn poll(&mut self, client: &mut HttpClient) -> Option<Output> {
-        client.keep_streams_open();
         let now = client.client().now();
         if self.sweep_at.take_if(|at| *at <= now).is_some() {
             self.active.extend(self.links.keys());

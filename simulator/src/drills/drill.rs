@@ -6,7 +6,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::row::{DrillRow, DrillVerdict, list};
+use super::row::{DrillRow, DrillVerdict, Rerun, list};
 use super::steady::Probe;
 use crate::base::error::Error;
 use crate::guests::activities::Activities;
@@ -137,16 +137,30 @@ impl Drill {
     }
 
     /// Judges a run, and returns its row; or `None` if its world was not planned. `failure` says how the program has
-    /// failed. `details` is called for a failed row, and returns its `repeat` and its `report`. The runs of one
+    /// failed. `rerun` is called for a failed row, which gets its `repeat` and its `report` from that. The runs of one
     /// incident share one of the [`rows`](Self::rows), which is that of the worst.
     pub fn finished(
         &mut self,
         world: &World,
         failure: Option<String>,
-        details: impl FnOnce() -> (String, String),
+        rerun: impl FnOnce() -> Rerun,
     ) -> Option<DrillRow> {
         let (mut row, target) = (world.drill_row(failure)?, world.trial()?.target);
-        (row.repeat, row.report) = (row.verdict == DrillVerdict::Failed).then(details).unzip();
+        if row.verdict == DrillVerdict::Failed {
+            let Rerun {
+                repeat,
+                script_path,
+                lab,
+            } = rerun();
+            row.repeat = Some(repeat);
+            match script_path {
+                Ok(path) => {
+                    row.report = Some(world.linked_report(&path, lab.as_deref()));
+                    row.watch = Some(world.how_to_watch(&path, lab.as_deref()));
+                }
+                Err(error) => row.report = Some(error),
+            }
+        }
         let mut known = self.rows.iter_mut().zip(&mut self.covered);
         match known.find(|(other, covered)| other.incident == row.incident && !covered.contains(&target)) {
             Some((other, covered)) => {

@@ -26,20 +26,6 @@ const MAX_LINKED_SCRIPT: usize = 200_000;
 const DEFAULT_LAB: &str = "http://127.0.0.1:4173/";
 /// The longest link that a drill prints.
 const MAX_SHOWN_LINK: usize = 2_000;
-/// The labels of a report's last lines.
-const SCRIPT: &str = "script: ";
-const LINK: &str = "watch it: ";
-
-/// Returns the line that tells how to watch the run of a [linked report](World::linked_report). The released
-/// `Drill::finished` gets only that text, and not the script's path.
-pub(super) fn how_to_watch(report: &str) -> Option<String> {
-    let field = |label| report.lines().rev().find_map(|line| line.strip_prefix(label));
-    match field(LINK) {
-        Some(link) if link.len() <= MAX_SHOWN_LINK => Some(format!("{LINK}{link}")),
-        _ if field(NO_REPLAY).is_some() => Some(NO_REPLAY.into()),
-        _ => field(SCRIPT).map(|path| format!("{LINK}quorate lab {path}")),
-    }
-}
 
 impl World {
     /// Returns what became of the guests' commands.
@@ -94,7 +80,7 @@ impl World {
     /// [script](Self::to_script), and a link that opens it in Quorum Lab. `lab` replaces the Lab's usual address.
     /// There is no link unless the world [can be replayed](Self::can_replay).
     pub fn linked_report(&self, script_path: &str, lab: Option<&str>) -> String {
-        let (script, mut text) = (self.to_script(), self.guest_report());
+        let mut text = self.guest_report();
         let started_at = self.engine.guests.shared.started_at;
         if started_at >= MILLISECOND && !text.is_empty() {
             text += &format!(
@@ -102,12 +88,30 @@ impl World {
                 seconds(started_at)
             );
         }
-        text += &format!("{SCRIPT}{script_path}");
-        if self.can_replay() && script.len() <= MAX_LINKED_SCRIPT {
-            let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));
-            text += &format!("\n{LINK}{}#run={run}", lab.unwrap_or(DEFAULT_LAB));
+        text += &format!("script: {script_path}");
+        if let Some(link) = self.link(lab) {
+            text += &format!("\nwatch it: {link}");
         }
         text
+    }
+
+    /// Returns one line that tells how to watch this run, for a drill's row.
+    pub(super) fn how_to_watch(&self, script_path: &str, lab: Option<&str>) -> String {
+        match self.link(lab) {
+            Some(link) if link.len() <= MAX_SHOWN_LINK => format!("watch it: {link}"),
+            _ if self.can_replay() => format!("watch it: quorate lab {script_path}"),
+            _ => NO_REPLAY.into(),
+        }
+    }
+
+    /// Returns the link that opens this run in the Lab, unless it cannot be replayed or is too long.
+    fn link(&self, lab: Option<&str>) -> Option<String> {
+        let script = self.to_script();
+        if !self.can_replay() || script.len() > MAX_LINKED_SCRIPT {
+            return None;
+        }
+        let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));
+        Some(format!("{}#run={run}", lab.unwrap_or(DEFAULT_LAB)))
     }
 
     /// Returns a line for each kind of record that the world has given up.

@@ -7,7 +7,6 @@ use core::fmt;
 
 use quorate::collections::SharedSort;
 
-use super::report::how_to_watch;
 use super::run::{HANG, MAX_IDLE};
 use super::search::count_writes;
 use super::standing::{Standing, standings};
@@ -52,6 +51,20 @@ pub struct DrillRow {
     pub applies: bool,
     /// What gives an inconclusive run a verdict.
     pub remedy: Option<String>,
+    /// The line of its text that tells how to watch a failed run.
+    #[serde(skip)]
+    pub(super) watch: Option<String>,
+}
+
+/// How a user can return to a failed run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rerun {
+    /// The command or call that repeats it.
+    pub repeat: String,
+    /// The path at which the caller has saved the world's [script](World::to_script), or why that has failed.
+    pub script_path: Result<String, String>,
+    /// The address of Quorum Lab, if it is not the usual one.
+    pub lab: Option<String>,
 }
 
 impl DrillRow {
@@ -103,8 +116,9 @@ impl fmt::Display for DrillRow {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.incident, self.explanation)?;
         let repeat = self.repeat.as_ref().map(|repeat| format!("repeat it: {repeat}"));
-        let watch = self.report.as_deref().and_then(how_to_watch);
-        let details = [&self.failure, &self.remedy, &repeat, &watch].into_iter().flatten();
+        let details = [&self.failure, &self.remedy, &repeat, &self.watch]
+            .into_iter()
+            .flatten();
         details
             .flat_map(|text| text.lines())
             .try_for_each(|line| write!(f, "\n  {line}"))
@@ -153,6 +167,7 @@ impl World {
             report: None,
             applies: true,
             remedy: None,
+            watch: None,
         };
         match run.judge(row.failure.is_some()) {
             Judgement::Passed => row.verdict = DrillVerdict::Passed,

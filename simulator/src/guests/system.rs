@@ -27,10 +27,6 @@ pub enum System {
 }
 
 impl System {
-    /// The systems other than [`Managed`](Self::Managed).
-    #[deprecated = "lacks later systems; use `System::all`"]
-    pub const ALL: [Self; 4] = [Self::Redis, Self::Sentinel, Self::Cluster, Self::Etcd];
-
     /// Returns all systems.
     pub fn all() -> impl Iterator<Item = Self> {
         [Self::Redis, Self::Sentinel, Self::Cluster, Self::Etcd, Self::Managed].into_iter()

@@ -75,12 +75,12 @@ pub(crate) fn hard(term: u64, vote: NodeId, commit: u64) -> HardState {
 
 /// Node 1 of a new group.
 pub(crate) fn node(count: u64) -> Node {
-    Node::new(config(1), empty_log(count)).unwrap()
+    Node::without_group_id(config(1), empty_log(count)).unwrap()
 }
 
 /// Node 1 of a group, with what it has stored.
 pub(crate) fn node_with(stored: Stored) -> Node {
-    Node::new(config(1), stored).unwrap()
+    Node::without_group_id(config(1), stored).unwrap()
 }
 
 /// A message for node 1.
@@ -335,7 +335,7 @@ impl Group {
         let nodes = voters(count).into_iter().map(|id| {
             let mut config = config(id);
             change(&mut config);
-            Node::new(config, empty_log(count)).unwrap()
+            Node::without_group_id(config, empty_log(count)).unwrap()
         });
         Self::of(nodes)
     }

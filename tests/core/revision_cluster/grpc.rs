@@ -24,9 +24,7 @@ fn has_logged(http: &mut HttpClient, text: &str) -> bool {
 fn automatic(change: impl FnOnce(&mut Config)) -> HttpClient {
     let mut config = Config::new(["a"]);
     change(&mut config);
-    let mut http = HttpClient::new(ClusterClient::with_pools(config, Protocol::Auto).unwrap());
-    http.keep_streams_open();
-    http
+    HttpClient::new(ClusterClient::with_pools(config, Protocol::Auto).unwrap())
 }
 
 /// Returns a client with default settings, whose gRPC requests get this reaction.
@@ -142,36 +140,6 @@ fn first_writes_over_the_gateway_use_checked_connections() {
         paths.entry(connection).or_default().push(&*request.path);
     }
     assert_eq!(Vec::from_iter(paths.into_values()), [["/v3/kv/range", PUT]; 2]);
-}
-
-/// Returns a client like [`without_grpc`], whose driver ends each request at once.
-fn without_open_streams(reaction: Reaction) -> Rig {
-    Rig {
-        http: HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap()),
-        ..without_grpc(reaction)
-    }
-}
-
-#[test]
-fn a_driver_without_open_streams_starts_at_once_on_one_json_connection() {
-    let mut rig = without_open_streams(Reaction::Ignore);
-    let ids = [rig.submit(put()), rig.submit(put())];
-    rig.run(30);
-    assert!(ids.iter().all(|id| rig.results.get(id).is_some_and(Result::is_ok)));
-    assert!(rig.sent.iter().all(|it| it.is_grpc || it.pool == rig.sent[0].pool));
-    assert!(rig.open.values().any(|it| it.is_grpc));
-    assert!(has_logged(&mut rig.http, "gRPC has not answered"));
-}
-
-#[test]
-fn a_driver_without_open_streams_checks_grpc_twice_a_minute() {
-    let mut rig = without_open_streams(Reaction::Fail(HttpFailure::Lost));
-    let counts = [(); 5].map(|()| {
-        assert!(rig.call(put()).0.is_ok());
-        rig.run(20_000);
-        rig.count(RANGE)
-    });
-    assert_eq!(counts, [3, 3, 4, 4, 5]);
 }
 
 #[test]

@@ -45,8 +45,11 @@ fn final_status(sent: &[u8]) -> Option<String> {
 }
 
 fn proxy(request: &[u8], response: &[u8]) {
-    #[expect(deprecated, reason = "deprecated calls must keep working")]
-    let mut gateway = Gateway::of_proxy(Proxy::new(quorate::revision::proxy::Config::new(2)));
+    let mut gateway = Gateway::of_proxy_at(
+        Proxy::new(quorate::revision::proxy::Config::new(2)),
+        "http://proxy",
+        vec!["localhost".into(); 2],
+    );
     let client = gateway.accept();
     gateway.received(client, request, 0);
     // A proxy may reconnect and resend for ever.
@@ -92,7 +95,8 @@ pub(crate) fn grpc(data: &[u8]) {
         serve_grpc(data, profile);
     }
     for path in ["/v3/kv/txn", "/v3/cluster/member/list", "/v3/election/leader"] {
-        let mut client = HttpClient::for_grpc(ClusterClient::new(cluster::Config::new(["a"])).expect("valid settings"));
+        let client = ClusterClient::with_pools(cluster::Config::new(["a"]), cluster::Protocol::Grpc);
+        let mut client = HttpClient::new(client.expect("valid settings"));
         client.client_mut().call_raw(path, Vec::new(), 0);
         for _ in 0..8 {
             if let Some(cluster::Output::Send(request)) = client.poll() {

@@ -94,7 +94,7 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
   });
 
   test("a response that is not JSON is a RevisionError", async () => {
-    await assert.rejects(etcd.call("/v3/nope", {}), { name: "RevisionError", code: "server", message: /Not Found/u });
+    await assert.rejects(etcd.call("/v3/nope", {}), { name: "RevisionError", code: "invalid_response", message: /Not Found/u });
   });
 
   test("a wrong password fails at once with its cause", async (context) => {

@@ -248,9 +248,9 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
     assert.deepEqual([await redis.ping(), await redis.flushDb(), await redis.dbSize()], ["PONG", "OK", 0]);
   });
 
-  test("the released forms keep their results", async (t) => {
+  test("a client of connect has its own forms of set and delete", async (t) => {
     const redis = await fresh(t, 3);
-    assert.equal(await redis.set("lease", 1, { ex: 1000.5 }), undefined);
+    assert.equal(await redis.set("lease", 1, { ex: 1000.5 }), "OK");
     const left = await redis.pTTL("lease");
     assert.ok(left > 900_000 && left <= 1_000_500);
     assert.equal(await redis.delete("lease", "text"), 2);

@@ -161,8 +161,8 @@ def test_parameters_are_those_of_redis_py(name: str) -> None:
         assert (released.get(parameter.name, parameter.name), parameter.default) == (other.name, other.default)
 
 
-def test_released_signatures_keep_their_results(redis: Any) -> None:
-    assert redis.set(key="lease", value=1, ex=1000.5) is None
+def test_a_client_of_connect_takes_its_own_argument_names(redis: Any) -> None:
+    assert redis.set(key="lease", value=1, ex=1000.5) is True
     assert 900_000 < redis.pttl("lease") <= 1_000_500
     assert redis.get(key="lease") == "1"
     assert redis.pipeline([]) == []

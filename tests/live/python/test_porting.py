@@ -144,21 +144,6 @@ def test_a_client_that_is_dropped_without_close_gives_no_warning(server: Any) ->
     assert subprocess.run([sys.executable, "-W", "error", "-c", program], capture_output=True, check=True).stderr == b""
 
 
-def test_testing_the_result_of_a_plain_set_warns_on_a_client_of_connect(server: Any) -> None:
-    async def main() -> None:
-        async with aio.connect(server.url) as redis:
-            await redis.set("a", 1)
-            with pytest.warns(RuntimeWarning, match="from_url"):
-                _ = await redis.set("a", 1) or "failed"
-
-    asyncio.run(main())
-    with blocking.connect(server.url) as redis:
-        if redis.set("a", 1) is None and redis.pipeline().set("a", 1).execute() and not redis.set("a", 1, nx=True):
-            with pytest.warns(RuntimeWarning, match="from_url") as caught:
-                _ = "failed" if not redis.set("a", 1, ex=9) else "stored"
-        assert caught[0].filename == __file__
-
-
 def test_a_failed_release_can_be_repeated(from_url: Any, server: Any) -> None:
     lock = from_url(server.url).lock("job", 100)
     assert lock.acquire()

@@ -62,13 +62,7 @@ impl Machine {
 pub(crate) fn accepted<T>(result: Result<T, Error>) -> bool {
     match result {
         Ok(_) => true,
-        Err(
-            Error::ProposalDropped(_)
-            | Error::ConfChangeDropped(_)
-            | Error::Membership(_)
-            | Error::ReadDropped
-            | Error::UnknownPeer(_),
-        ) => false,
+        Err(Error::ProposalDropped(_) | Error::Membership(_) | Error::ReadDropped | Error::UnknownPeer(_)) => false,
         Err(error) => panic!("unexpected error: {error}"),
     }
 }

@@ -79,7 +79,7 @@ impl Process {
             progress_ms: Some(3_000),
             ..TrackerConfig::default()
         });
-        let mut process = Self {
+        Self {
             number,
             watch: client
                 .start(tracker.into(), &Namespace::default(), now)
@@ -99,12 +99,7 @@ impl Process {
             paused_until: 0,
             was_paused: false,
             is_closed: false,
-        };
-        // The other driver with gRPC ends each request at once.
-        if number > 1 {
-            process.http.keep_streams_open();
         }
-        process
     }
 
     fn start_request(&mut self, history: &History, random: &mut Random, now: u64) {

@@ -108,10 +108,7 @@ fn split(header: &str) -> Result<(&str, Vec<Item<'_>>), Box<dyn Error>> {
         // Drop the preprocessor lines that follow the last declaration of a kind.
         let end = text[start..].find("\n\n#").map_or(text.len(), |end| start + end);
         let text = text[..end].trim_end();
-        let declared = match text[start..].split_once('\n') {
-            Some((attribute, declared)) if attribute.starts_with("QUORATE_DEPRECATED(") => declared,
-            _ => &text[start..],
-        };
+        let declared = &text[start..];
         let mut first = words(declared);
         let (name, is_function) = match first.next() {
             Some("define") => (first.next(), false),

@@ -18,7 +18,7 @@ import type { Chained, Definition, IteratorDefinition, Result } from "./types.js
 pub(super) fn file(methods: &[Method]) -> (String, String) {
     let (iterators, commands): (Vec<_>, Vec<_>) = methods.iter().partition(|method| method.pages.is_some());
     let overloads = commands.chunk_by(|a, b| a.name == b.name);
-    // Calls take the first overload that fits, but `ReturnType` takes the last. The first is the released one of `set`.
+    // Calls take the first overload that fits, but `ReturnType` takes the last. The first is the plain one of `set`.
     let declared = overloads
         .clone()
         .flat_map(|rows| rows.iter().chain(rows.first().filter(|_| rows.len() > 1)));
@@ -28,9 +28,9 @@ pub(super) fn file(methods: &[Method]) -> (String, String) {
     let text = format!(
         "// {NOTICE}\n{IMPORTS}\n\
          /** The common commands, with node-redis' names and options. Methods return promises, or the builder if `Queued`. */\n\
-         export interface Commands<Queued extends boolean = false, Text = string, Stored = void> {{\n{}}}\n\n\
+         export interface Commands<Queued extends boolean = false, Text = string> {{\n{}}}\n\n\
          /** The same commands on a builder, which records the type of each result. */\n\
-         export interface QueuedCommands<Builder, Text, Stored> {{\n{}}}\n\n\
+         export interface QueuedCommands<Builder, Text> {{\n{}}}\n\n\
          /** Iterators over the pages of a scan. A page may be empty. */\n\
          export interface ScanIterators<Text = string> {{\n{}}}\n\n\
          /** @internal */\nexport const COMMANDS: Record<keyof Commands, Definition> = {{\n{}}};\n\n\

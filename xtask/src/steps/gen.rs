@@ -93,9 +93,7 @@ fn header(step: Step, out: &str) -> Step {
 
 /// Generating stubs builds the extension module with the wheel's flags and target folder.
 fn stubs(step: Step, out: &str) -> Step {
-    let path = format!("{out}/{STUBS}");
     step.after(&[PYTHON_TOOLS])
         .exclusive(Purpose::Trial.resource())
         .run(maturin("generate-stubs", Purpose::Trial).arg("--out").arg(out))
-        .act("mark deprecated calls", move || crate::stubs::mark_deprecated(&path))
 }

@@ -10,19 +10,9 @@ use crate::step::{Language, Step};
 /// The step that writes the API reference for Python and JavaScript.
 pub(crate) const REFERENCE: &str = "reference";
 
-const DEPRECATED: &str = "tests/manual/test_deprecated.py";
-
-/// Returns the step that looks for deprecated calls. It needs the linters' steps in the plan.
-pub(crate) fn deprecated_calls(purpose: Purpose) -> Step {
-    Step::new(Language::Python, "no deprecated calls", Count::Pytest)
-        .needs(&C_TOOLS)
-        .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY, super::lint::LINT_TOOLS])
-        .run(purpose.with_dist_env(pytest(DEPRECATED)))
-}
-
 /// Returns the step that tests the manual. Its Rust examples are tested by `xtask/whole` instead.
 pub(crate) fn examples(purpose: Purpose) -> Step {
-    let pytest = pytest(&format!("tests/manual --ignore {DEPRECATED}"));
+    let pytest = pytest("tests/manual");
     Step::new(Language::Python, "manual", Count::Pytest)
         .needs(&C_TOOLS)
         .after(&[PYTHON, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])

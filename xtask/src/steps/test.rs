@@ -153,7 +153,6 @@ fn steps() -> Vec<Step> {
     steps.extend(r#gen::checks());
     steps.extend(python_sources());
     steps.extend(lint::steps());
-    steps.push(manual::deprecated_calls(purpose));
     steps.extend(on_recent_servers(purpose));
     steps.extend(on_etcd_3_5());
     steps.extend(torture::steps());

@@ -2,7 +2,6 @@
 //! core only once.
 //!
 //! Its doctests are the Rust examples of the READMEs and the manual.
-#![doc(test(attr(deny(deprecated))))]
 
 #[cfg(doctest)]
 #[doc = include_str!("../../../README.md")]

@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from typing import Any, Literal, TypeAlias
 
-from . import plain_set
-
 Scored: TypeAlias = tuple[Any, float]
 Entry: TypeAlias = tuple[Any, dict[Any, Any]]
 """A stream entry's ID and fields. A pending entry that was deleted has no fields."""
@@ -14,7 +12,6 @@ Entry: TypeAlias = tuple[Any, dict[Any, Any]]
 boolean = bool
 score = float
 members = set
-nothing = plain_set.nothing
 
 
 def true_or_none(reply: object) -> Literal[True] | None:

@@ -14,7 +14,7 @@ from typing import Any, Protocol, TypeAlias, final
 
 from .._errors import ClientError, ReplyError
 from .._records.client import (
-    AnyClientOutput,
+    ClientOutput,
     Close,
     Connect,
     CredentialsNeeded,
@@ -378,7 +378,7 @@ class Driver(ABC):
         if self._idle_waiters and not self.pending:
             self._wake_idle_waiters()
 
-    def _handle(self, output: AnyClientOutput) -> None:
+    def _handle(self, output: ClientOutput) -> None:
         match output:
             case Message():
                 for queue in self.subscribers.get(channel_of(output, self.settings.encoding), ()):

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Generic, TypeAlias, TypeVar
 from .._commands.base import String
 from .._errors import ClientError
 from .._records.client import Message
-from .constants import MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES
+from .constants import MAX_UNREAD_BYTES, MESSAGE_OVERHEAD
 
 if TYPE_CHECKING:
     from typing import type_check_only
@@ -69,7 +69,7 @@ class MessageQueue(Generic[Item]):
         """The number of items that were dropped because they were not read in time."""
         self.interruptions = 0
         """The number of possible gaps: messages that are published while the connection is down are lost."""
-        self._limit = MIN_UNREAD_MESSAGES if limit is None else limit
+        self._limit = 1 if limit is None else limit
         self._max_bytes = MAX_UNREAD_BYTES if limit is None else 0
         self._channels = dict.fromkeys(channels)
         self._driver: Driver | None = None

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 from .. import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
-from .._pickles import keep_former_module, own_classes, set_state
+from .._pickles import own_classes, publish, set_state
 from .address import Address
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
@@ -222,11 +222,10 @@ class Stats:  # {@core client::Stats}
     """Their approximate size in bytes."""
 
 
-ClientOutput: TypeAlias = Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended
-"""Any output of `Client.drain`, for annotations."""
-
-AnyClientOutput: TypeAlias = ClientOutput | Event | CredentialsNeeded
+ClientOutput: TypeAlias = (
+    Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended | Event | CredentialsNeeded
+)
 """Any output of `Client.drain_all`, for annotations. Later releases may add to it."""
 
 
-keep_former_module("quorate._client", own_classes(globals()))
+publish("quorate.client", own_classes(globals()))

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
 from .._errors import ReplyError, RouteError
-from .._pickles import keep_former_module, own_classes, publish, set_state
+from .._pickles import own_classes, publish, set_state
 from .address import Address
 from .resp import Value
 
@@ -627,4 +627,3 @@ class Decision:  # {@members cluster::Decision}
 
 
 publish("quorate.cluster", own_classes(globals()))
-keep_former_module("quorate._cluster", [map_again, router_again])

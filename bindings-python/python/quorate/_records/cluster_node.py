@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, TypeAlias
 
-from .._pickles import keep_former_module, own_classes, publish
+from .._pickles import own_classes, publish
 from .._quorate import BusMessage, BusNode
 from .sentinel import Close as Close
 from .sentinel import Trace as Trace
@@ -270,4 +270,3 @@ publish("quorate.cluster.node", own_classes(globals()))
 # The extension module has one namespace, where Raft has these names.
 BusMessage.__name__ = BusMessage.__qualname__ = "Message"
 BusNode.__name__ = BusNode.__qualname__ = "Node"
-keep_former_module("quorate._node", [message_again])

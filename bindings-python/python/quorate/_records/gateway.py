@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from .._pickles import keep_former_module, own_classes
+from .._pickles import own_classes, publish
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,4 +39,4 @@ class Close:  # {@core revision::gateway::Output::Close}
 GatewayOutput: TypeAlias = Connect | Send | Close
 
 
-keep_former_module("quorate._gateway", own_classes(globals()))
+publish("quorate.revision.gateway", own_classes(globals()))

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
-from .._pickles import keep_former_module, own_classes, publish
+from .._pickles import own_classes, publish
 
 if TYPE_CHECKING:
     from .._quorate import Entry, Message, Node, ReadyNode
@@ -72,7 +72,7 @@ class EntryKind(enum.StrEnum):  # {@core raft::EntryKind}
     NORMAL = "normal"  # {@core}
     """A command for the state machine. A leader starts its term with an empty one."""
     CONF_CHANGE = "conf_change"  # {@core}
-    """An encoded `ConfChangeV1`: a single-member change in the legacy format."""
+    """An encoded `ConfChangeV1`: a single-member change in raftpb's first format."""
     CONF_CHANGE_V2 = "conf_change_v2"  # {@core}
     """An encoded `ConfChange`: a change of any number of members."""
 
@@ -483,7 +483,7 @@ class ConfChange:  # {@members raft::ConfChangeV2}
 
 @dataclass(frozen=True, slots=True)
 class ConfChangeV1:  # {@members raft::ConfChange}
-    """A single-member change in the legacy format, as stored in an entry of kind ``conf_change``.
+    """A single-member change in raftpb's first format, as stored in an entry of kind ``conf_change``.
 
     A `Node` writes `ConfChange`. Use this class to exchange entries with other Raft implementations.
 
@@ -642,7 +642,7 @@ class Trace:  # {@members raft::Output::Trace}
     """A diagnostic event that explains a decision. Emitted only with `Config.trace`.
 
     >>> from quorate.raft import Config, Node, Stored, Trace
-    >>> node = Node(Config(id=1, seed=7, trace=True), Stored.group([1, 2]))
+    >>> node = Node(Config(id=1, seed=7, trace=True), Stored.group([1, 2]), group_id=7)
     >>> node.campaign()
     >>> for output in node.drain():
     ...     match output:
@@ -796,4 +796,3 @@ def again(class_: type[Node | ReadyNode], state: bytes) -> Node | ReadyNode:
 
 
 publish("quorate.raft", own_classes(globals()))
-keep_former_module("quorate._raft", [again])

@@ -265,15 +265,12 @@ class Reply:  # {@members sentinel::Output::Reply}
         return decoder.poll()
 
 
-@dataclass(frozen=True)
-class CloseClient(Reply):  # {@core sentinel::Output::CloseClient} It is a `Reply` without data, so match it first.
-    """A request to close a client's connection once the preceding replies are sent. The cause is `CLIENT KILL`, a
-    deleted user or `maxclients`. The sentinel has already dropped the client's state. It is a `Reply` without
-    data, so match it first.
-    """
+@dataclass(frozen=True, slots=True)
+class CloseClient:  # {@core sentinel::Output::CloseClient}
+    """A request to close a client's connection."""
 
-    data: bytes = b""
-    """Always empty."""
+    client: int
+    """The client's ID."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -338,7 +335,9 @@ class Trace:  # {@members sentinel::Output::Trace}
     """The event's details, by name."""
 
 
-Output: TypeAlias = Connect | Close | Send | Persist | Reply | Event | RunScript | KillScript | Resolve | Exit | Trace
+Output: TypeAlias = (
+    Connect | Close | Send | Persist | Reply | CloseClient | Event | RunScript | KillScript | Resolve | Exit | Trace
+)
 """Any output of a `Sentinel`, for annotations."""
 
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, Literal, NotRequired, TypeAlias, TypedDict
 
-from .._pickles import keep_former_module, own_classes, publish, set_state
+from .._pickles import own_classes, publish, set_state
 from .sentinel import Status
 
 if TYPE_CHECKING:
@@ -652,4 +652,3 @@ def again(script: str) -> World:
 
 _UNEXPORTED: tuple[type, ...] = (AnyMachineView, AnyRaftView, AnyServerView)
 publish("quorate.sim", (class_ for class_ in own_classes(globals()) if class_ not in _UNEXPORTED))
-keep_former_module("quorate._sim", [again])

@@ -10,6 +10,7 @@ from typing import Any, Literal
 
 from .._quorate import Drill, FaultSearch
 from ..sim import Duration, World
+from ._report import lab_address, save_script
 from ._runs import Limits, Scenario, run_scenario, warn_of_missing_commands
 from ._servers import Servers
 from ._storm import NoFaultsError
@@ -125,5 +126,5 @@ def plan_drill(probe: World) -> Drill:
 def judge(plan: Drill, servers: Servers, error: BaseException | None, repeat: str) -> tuple[DrillRow, str]:
     """Returns a run's row, also as text."""
     failure = "".join(traceback.format_exception_only(error)).strip().encode(errors="replace").decode() if error else None
-    fields, text = plan.finished(servers.world, failure, repeat, servers.report)
+    fields, text = plan.finished(servers.world, failure, repeat, lambda: save_script(servers.world), lab_address())
     return DrillRow(**json.loads(fields)), text

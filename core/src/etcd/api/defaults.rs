@@ -1,6 +1,6 @@
 //! The defaults that every etcd driver shares. `cargo xtask gen` copies them to Python and TypeScript.
 
-/// The port of an endpoint whose URL has none. JavaScript follows the URL standard instead.
+/// The port of an endpoint whose URL has none.
 pub const DEFAULT_PORT: u16 = 2379;
 /// The TTL of a session's lease, in seconds.
 pub const DEFAULT_TTL_S: i64 = 60;

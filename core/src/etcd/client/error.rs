@@ -49,7 +49,7 @@ impl Error {
             Self::Unreachable(_) => "unreachable",
             Self::UnknownOutcome(_) => "unknown_outcome",
             Self::Rejected(_) => "connection_rejected",
-            Self::InvalidResponse(_) => "server",
+            Self::InvalidResponse(_) => "invalid_response",
             Self::Closed => "closed",
             Self::InvalidArgument(_) => "invalid_argument",
         }

@@ -35,8 +35,8 @@ pub struct ClusterClient {
     /// The purpose of each open stream.
     pub(super) streams: IdMap<Stream>,
     pub(super) outputs: VecDeque<Output>,
-    /// The streams of silent watches, each with whether its tracker wants to know its progress; `None` if the driver
-    /// cannot send progress requests.
+    /// The streams of silent watches, each with whether its tracker wants to know its progress; `None` unless an
+    /// `HttpClient` wraps this client, because only that sends progress requests.
     pub(super) quiet_watches: Option<Vec<(StreamId, bool)>>,
     pub(super) log: Option<Log>,
     pub(super) phase: Phase,
@@ -72,7 +72,7 @@ impl ClusterClient {
 
     /// Creates a client that also chooses each attempt's protocol and connections. It can then leave a failed member
     /// behind a balancer, or behind a name with several addresses. Its driver must obey [`Attempt::pool`],
-    /// [`Attempt::generation`] and [`Attempt::is_grpc`].
+    /// [`Attempt::generation`] and [`Attempt::is_grpc`]. Over gRPC, it must also obey [`Output::Write`].
     ///
     /// # Errors
     /// [`Error::InvalidArgument`] for an invalid setting.

@@ -128,6 +128,8 @@ pub enum Incoming {
     },
     /// Something other than etcd's API refused the request without running it. The text describes the response.
     Invalid(String),
+    /// An HTTP proxy refused the request for its size, with status 413. The text describes the response.
+    TooLarge(String),
     /// No connection could be established, so nothing was sent. The text is the cause.
     NotSent(String),
     /// The TLS handshake failed in a way that a retry cannot fix, so the member read no request. The text is the cause.

@@ -41,19 +41,10 @@ impl Gateway {
         Self::with_backend(Backend::Store(Box::new(Standalone::new(store, url))))
     }
 
-    /// Creates a gateway that forwards requests to a cluster through a proxy. It knows no addresses, so it sends
-    /// `Host: localhost`, and its member list names the real members.
-    #[deprecated(note = "clients that read the member list bypass the proxy; use `of_proxy_at`")]
-    pub fn of_proxy(proxy: Proxy) -> Self {
-        Self::with_backend(Backend::Proxy(Box::new(Upstream::new(proxy))))
-    }
-
     /// Creates a gateway that forwards requests to the members at `member_urls`, in the order of their indices. Each
     /// request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
     pub fn of_proxy_at(proxy: Proxy, url: &str, member_urls: Vec<String>) -> Self {
-        let mut upstream = Upstream::new(proxy);
-        upstream.url = Some(url.into());
-        upstream.member_urls = member_urls;
+        let upstream = Upstream::new(proxy, url.into(), member_urls);
         Self::with_backend(Backend::Proxy(Box::new(upstream)))
     }
 

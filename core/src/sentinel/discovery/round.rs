@@ -77,7 +77,7 @@ enum Query {
     Address,
     Sentinels,
     Replicas,
-    /// The legacy name of `REPLICAS`, the only one that sentinels before Redis 5 and some proxies support.
+    /// The older name of `REPLICAS`, the only one that sentinels before Redis 5 and some proxies support.
     Slaves,
 }
 

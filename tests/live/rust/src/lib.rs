@@ -1,5 +1,4 @@
 //! A client over a socket, as small as it can be, and redis-servers of our own: what the live tests share.
-#![doc(test(attr(deny(deprecated))))]
 
 pub mod etcd;
 pub mod nodes;

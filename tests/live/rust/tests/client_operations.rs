@@ -347,17 +347,15 @@ fn the_default_limit_counts_unread_bytes_and_reports_a_loss() {
             .subscribe(named, "news", quorate_tokio::Messages::DEFAULT_LIMIT)
             .await?;
         let mut events = redis.events(100);
-        for round in 0..20 {
+        for round in 0..19 {
             redis.call(&["PUBLISH", "news", &large]).await?;
             // The confirmation follows the message.
             messages.subscribe(named, "other").await?;
             assert!(round >= 3 || messages.try_next().is_some());
         }
-        // The 17 unread messages exceed the bytes. One is dropped only when there are also more than 10,000.
+        // The 16 unread messages have reached the limit, so the next is dropped.
         assert_eq!(messages.missed(), 0);
-        for _ in 17..10_001 {
-            redis.call(&["PUBLISH", "news", "x"]).await?;
-        }
+        redis.call(&["PUBLISH", "news", "x"]).await?;
         messages.subscribe(named, "other").await?;
         let loss = std::iter::from_fn(|| events.try_recv().ok()).find(|event| event.kind == EventKind::MessagesDropped);
         assert_eq!((messages.missed(), loss.and_then(|event| event.count)), (1, Some(1)));

@@ -1,5 +1,4 @@
 //! All tests of this folder as one program. `cargo xtask test` runs it: it needs a redis-server's port in `QUORATE_REDIS_PORT`.
-#![expect(deprecated, reason = "deprecated calls must keep working")]
 
 mod cluster_net;
 #[path = "../../../../tests/core/common/corpus.rs"]

@@ -23,7 +23,8 @@ const LOCALIZE_SYMBOLS: &str = "--strip-debug --remove-section=.llvmbc --remove-
 /// Linker flags that keep only the functions which a Redis client needs.
 const CLIENT_ONLY: &str = "-shared -Wl,--version-script=bindings-c/client.map -Wl,--gc-sections -Wl,--no-undefined";
 
-const MAJOR: &str = env!("CARGO_PKG_VERSION_MAJOR");
+/// The version in the soname.
+const SERIES: &str = concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
 
 pub(crate) fn c(purpose: Purpose) -> Step {
     let step = Step::build(Language::C, C_LIBRARY)
@@ -97,7 +98,7 @@ impl Libraries {
             System::Linux => {
                 let (object, client) = (format!("{built}/libquorate_c.o"), "libquorate-client.so");
                 let merge = format!("-r -o {object} --whole-archive {built}/libquorate_c.a");
-                let output = format!("-Wl,-soname,{client}.{MAJOR} -o {prefix}/lib/{client}.{VERSION}");
+                let output = format!("-Wl,-soname,{client}.{SERIES} -o {prefix}/lib/{client}.{VERSION}");
                 let client_only = format!("{CLIENT_ONLY} {output} {object} -lpthread -lm -ldl");
                 let mut commands = vec![
                     copy("libquorate_c.so", &format!("lib/libquorate.so.{VERSION}")),
@@ -110,13 +111,13 @@ impl Libraries {
                     link("libquorate.a", "libquorate-client.a"),
                 ];
                 for name in ["libquorate.so", client] {
-                    let soname = format!("{name}.{MAJOR}");
+                    let soname = format!("{name}.{SERIES}");
                     commands.extend([link(&format!("{name}.{VERSION}"), &soname), link(&soname, name)]);
                 }
                 commands
             }
             System::MacOs => {
-                let name = format!("libquorate.{MAJOR}.dylib");
+                let name = format!("libquorate.{SERIES}.dylib");
                 vec![
                     copy("libquorate_c.dylib", &format!("lib/{name}")),
                     copy("libquorate_c.a", "lib/libquorate.a"),
@@ -222,7 +223,7 @@ mod tests {
     #[test]
     fn macos_gets_a_dylib_under_its_install_name() {
         let commands = commands(System::MacOs);
-        assert!(commands.contains("/libquorate_c.dylib dist/c/lib/libquorate.0.dylib\n"));
-        assert!(commands.contains("ln -s libquorate.0.dylib dist/c/lib/libquorate.dylib\n"));
+        assert!(commands.contains("/libquorate_c.dylib dist/c/lib/libquorate.0.2.dylib\n"));
+        assert!(commands.contains("ln -s libquorate.0.2.dylib dist/c/lib/libquorate.dylib\n"));
     }
 }

@@ -380,8 +380,7 @@ impl ClusterClient {
     }
 
     fn has_room(&mut self, member: usize) -> bool {
-        let is_serial = self.members.is_starting_on_gateway();
-        *self.members.in_flight(member) < if is_serial { 1 } else { self.config.max_in_flight }
+        *self.members.in_flight(member) < self.config.max_in_flight
     }
 
     fn send_call(&mut self, id: OperationId, member: usize) {
@@ -495,6 +494,11 @@ impl ClusterClient {
             }
             Incoming::Status { code, message } => {
                 self.handle_error(id, api::Error::from_grpc(code, &message), message);
+            }
+            Incoming::TooLarge(cause) => {
+                let error = api::Error::RequestTooLarge;
+                let message = self.describe(flight.member, &cause);
+                self.fail_call(id, Error::Server { error, message });
             }
             Incoming::Invalid(cause) => {
                 self.fail_call(id, Error::InvalidResponse(self.describe(flight.member, &cause)));

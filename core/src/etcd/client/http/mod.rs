@@ -45,16 +45,17 @@ const TLS_REJECTIONS: [&str; 9] = [
 /// Start operations through [`client_mut`](Self::client_mut), but take outputs from this type's [`poll`](Self::poll).
 /// For each [`HttpRequest`], pass the response to [`received`](Self::received) as it arrives, and then call
 /// [`ended`](Self::ended). If the exchange fails at any point, call [`failed`](Self::failed).
+///
+/// A client from [`with_pools`](ClusterClient::with_pools) can also speak gRPC. Send those requests over HTTP/2, and
+/// call `trailers` instead of `ended` if a response has a gRPC status. Raw calls keep the gateway's paths and JSON.
 #[derive(Clone, Debug)]
 pub struct HttpClient {
     client: ClusterClient,
     is_browser: bool,
     exchanges: SortedMap<StreamId, Exchange>,
-    /// The gRPC calls in flight, and whether all requests are such.
+    /// The gRPC calls in flight.
     #[cfg(feature = "grpc")]
     calls: SortedMap<StreamId, Call>,
-    #[cfg(feature = "grpc")]
-    is_grpc: bool,
     #[cfg(feature = "grpc")]
     shared: streams::Shared,
     /// The outputs that precede the client's next.
@@ -82,7 +83,8 @@ pub struct HttpRequest {
     /// Whether the response is an endless stream. Pass any response on as it arrives, so that a slow one is not
     /// repeated.
     pub is_watch: bool,
-    /// Whether to leave the request open after `body`, for [`Output::Write`]. This needs `keep_streams_open`.
+    /// Whether to leave the request open after `body`, for [`Output::Write`]. The watches of a connection
+    /// share one such gRPC stream, and its keep-alives another.
     pub stays_open: bool,
     /// The path, to append to the member's URL.
     pub path: String,
@@ -137,15 +139,14 @@ struct Exchange {
 
 impl HttpClient {
     /// Wraps a client.
-    pub fn new(client: ClusterClient) -> Self {
+    pub fn new(mut client: ClusterClient) -> Self {
+        client.quiet_watches.get_or_insert_default();
         Self {
             client,
             is_browser: false,
             exchanges: SortedMap::new(),
             #[cfg(feature = "grpc")]
             calls: SortedMap::new(),
-            #[cfg(feature = "grpc")]
-            is_grpc: false,
             #[cfg(feature = "grpc")]
             shared: streams::Shared::default(),
             outputs: VecDeque::new(),
@@ -248,7 +249,7 @@ impl HttpClient {
             }
             match self.client.poll()? {
                 #[cfg(feature = "grpc")]
-                Output::Send(attempt) if self.is_grpc || attempt.is_grpc => self.send_grpc(attempt),
+                Output::Send(attempt) if attempt.is_grpc => self.send_grpc(attempt),
                 Output::Send(attempt) if self.exceeds_browser(&attempt) => {
                     let cause = "a browser has room for only five watches of an http:// server";
                     self.failed(attempt.stream, HttpFailure::Exhausted, cause, self.client.now());
@@ -336,29 +337,6 @@ impl HttpClient {
 
 #[cfg(feature = "grpc")]
 impl HttpClient {
-    /// Wraps a client that speaks gRPC. Send its requests over HTTP/2, and call [`trailers`](Self::trailers) instead of
-    /// [`ended`](Self::ended) if a response has a gRPC status. Raw calls keep the gateway's paths and JSON.
-    pub fn for_grpc(client: ClusterClient) -> Self {
-        Self {
-            is_grpc: true,
-            ..Self::new(client)
-        }
-    }
-
-    /// Promises that the driver obeys [`HttpRequest::stays_open`] and [`Output::Write`]. A client from
-    /// [`with_pools`](ClusterClient::with_pools) then has its watches share one gRPC stream, and its keep-alives another.
-    /// Without this, neither works behind `etcd grpc-proxy`, a silent watch reads its keys each minute, and
-    /// [`Protocol::Auto`](super::Protocol::Auto) starts with the JSON gateway.
-    pub fn keep_streams_open(&mut self) {
-        self.client.members.prefers_grpc = true;
-        self.client.quiet_watches.get_or_insert_default();
-    }
-
-    /// Returns whether the client was created by [`for_grpc`](Self::for_grpc).
-    pub fn is_grpc(&self) -> bool {
-        self.is_grpc
-    }
-
     /// Call this when a gRPC response is complete, with its `grpc-status` and `grpc-message`. They are in its trailers,
     /// or in its headers if it has no body. `now` is in milliseconds.
     pub fn trailers(&mut self, stream: StreamId, status: &str, message: &str, now: u64) {
@@ -410,7 +388,7 @@ impl HttpClient {
             is_grpc: true,
             is_urgent: attempt.is_urgent,
             is_watch,
-            stays_open: call.is_stream && self.client.quiet_watches.is_some(),
+            stays_open: call.is_stream,
             path: path.into(),
             headers,
             body: replacement.unwrap_or(body),
@@ -481,6 +459,7 @@ impl Exchange {
 fn foreign(status: u16, cause: String) -> Incoming {
     match status {
         408 | 429 => Incoming::Lost(cause),
+        413 => Incoming::TooLarge(cause),
         300..500 => Incoming::Invalid(cause),
         _ => Incoming::Lost(cause),
     }

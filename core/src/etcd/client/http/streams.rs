@@ -97,7 +97,6 @@ impl HttpClient {
     pub(super) fn send_grpc(&mut self, attempt: Attempt) {
         let id = attempt.stream;
         let (lease, bytes) = match &attempt.message {
-            _ if !attempt.is_grpc || self.client.quiet_watches.is_none() => return self.start_call(attempt, None),
             Message::Watch(request) => (None, creation(request.clone(), id)),
             Message::Request(request @ Request::LeaseKeepAlive(lease)) => (Some(lease.id), encode_request(request).1),
             _ => return self.start_call(attempt, None),

@@ -4,9 +4,6 @@
 //! balancer does whose member has failed. So each gRPC route has a fallback route, which is probed once gRPC has failed
 //! or used up its head start. The first to pass is used. While that is a fallback, gRPC is still probed, and takes over
 //! as soon as it passes.
-//!
-//! A driver that cannot keep streams open gains little from gRPC. Its first probes go to the gateway as well, and it
-//! checks gRPC at the longest interval.
 
 use super::{HEAD_START_MS, Members, NO_RESPONSE};
 
@@ -39,11 +36,6 @@ impl Members {
         self.grpc_of(self.current).is_some() && self.recheck.failures == 0
     }
 
-    /// Returns whether calls share one connection, because the gateway may only have been the first to answer.
-    pub(in crate::etcd::client) fn is_starting_on_gateway(&self) -> bool {
-        !self.prefers_grpc && self.awaits_grpc()
-    }
-
     /// Returns the error for which the current fallback replaces gRPC, or `None` if it has only answered first.
     pub(super) fn grpc_error(&self, grpc: usize) -> Option<&str> {
         let member = &self.all[grpc];
@@ -52,13 +44,6 @@ impl Members {
         let cause = self.cause(grpc).filter(|cause| *cause != NO_RESPONSE && !is_outdated)?;
         // The gateway has answered, so the address is right.
         Some(cause.strip_suffix(member.route.hint()).unwrap_or(cause))
-    }
-
-    /// Returns a member's fallback, if that is to be probed just before it.
-    pub(super) fn leading_fallback(&self, member: usize) -> Option<usize> {
-        let fallback = member + self.count;
-        let is_idle = self.all.get(fallback)?.probe.is_none();
-        (is_idle && !self.prefers_grpc && !self.has_answered).then_some(fallback)
     }
 
     /// Lets a member's fallback be probed from `at` on, unless gRPC has credit. Returns whether it did.
@@ -97,10 +82,8 @@ impl Members {
         // The gateway must not be the first to find a server that starts, so it waits for gRPC's next probe.
         let waits = self.grpc_of(member).is_some_and(|grpc| self.all[grpc].probe.is_none());
         self.all[member].retry_at = if waits { u64::MAX } else { at };
-        let is_rare = self.route(member).is_grpc && !self.prefers_grpc;
-        if is_rare || self.is_upgrade(member) {
-            let doublings = if is_rare { MAX_DOUBLINGS } else { self.recheck.failures };
-            self.recheck.due_at = now.saturating_add(HEAD_START_MS << doublings.min(MAX_DOUBLINGS));
+        if self.is_upgrade(member) {
+            self.recheck.due_at = now.saturating_add(HEAD_START_MS << self.recheck.failures.min(MAX_DOUBLINGS));
             self.recheck.failures = self.recheck.failures.saturating_add(1);
         }
     }

@@ -55,8 +55,6 @@ pub(super) struct Members {
     /// The endpoint in use, if it was found not to speak gRPC.
     fallback: Option<u32>,
     recheck: Recheck,
-    /// Whether the driver keeps streams open, so that gRPC gets a head start.
-    pub(super) prefers_grpc: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -132,7 +130,6 @@ impl Members {
             has_spoken_grpc: false,
             fallback: None,
             recheck: Recheck::default(),
-            prefers_grpc: false,
         }
     }
 
@@ -316,9 +313,6 @@ impl ClusterClient {
         for index in self.members.searched() {
             let member = &self.members.all[index];
             if member.probe.is_none() && member.retry_at <= self.now {
-                if let Some(fallback) = self.members.leading_fallback(index) {
-                    self.send_probe(fallback);
-                }
                 self.send_probe(index);
             }
         }

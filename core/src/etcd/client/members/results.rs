@@ -56,7 +56,9 @@ impl ClusterClient {
                 self.members.has_spoken_grpc |= is_grpc && !is_rejected;
                 self.probe_failed(index, message.clone(), is_rejected);
             }
-            Incoming::Status { message: mut cause, .. } | Incoming::Invalid(mut cause) => {
+            Incoming::Status { message: mut cause, .. }
+            | Incoming::Invalid(mut cause)
+            | Incoming::TooLarge(mut cause) => {
                 if cause.contains(NO_HANDLER) {
                     cause += " (the JSON gateway may be off: see etcd's --enable-grpc-gateway)";
                 }

@@ -31,9 +31,9 @@ const GATEWAY_OFF: &str = "has no JSON gateway, which the proxy needs: start etc
 #[derive(Clone, Debug)]
 pub(crate) struct Upstream {
     pub(crate) proxy: Proxy,
-    /// The proxy's own client URL, if known, and the members' URLs.
-    pub(crate) url: Option<String>,
-    pub(crate) member_urls: Vec<String>,
+    /// The proxy's own client URL, and the members' URLs.
+    url: String,
+    member_urls: Vec<String>,
     links: SortedMap<LinkId, Link>,
     by_stream: SortedMap<StreamId, LinkId>,
     idle: SortedSet<(u32, LinkId)>,
@@ -59,11 +59,11 @@ struct Link {
 }
 
 impl Upstream {
-    pub(crate) fn new(proxy: Proxy) -> Self {
+    pub(crate) fn new(proxy: Proxy, url: String, member_urls: Vec<String>) -> Self {
         Self {
             proxy,
-            url: None,
-            member_urls: Vec::new(),
+            url,
+            member_urls,
             links: SortedMap::new(),
             by_stream: SortedMap::new(),
             idle: SortedSet::new(),
@@ -232,10 +232,10 @@ impl Upstream {
                 (Piece::End, true) => return Ok(false),
                 (Piece::End, false) => {
                     let mut body = core::mem::take(&mut link.body).bytes;
-                    if let (Ask::Other { path, .. }, Some(url)) = (ask, &self.url)
+                    if let Ask::Other { path, .. } = ask
                         && path == MEMBER_LIST
                     {
-                        body = with_client_url(&body, url).unwrap_or(body);
+                        body = with_client_url(&body, &self.url).unwrap_or(body);
                     }
                     self.proxy.reply(*stream, reply(ask, link.head.status, &body), now);
                     self.by_stream.remove(stream);

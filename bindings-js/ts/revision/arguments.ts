@@ -1,37 +1,23 @@
-/** Turns calls such as `put(key, value, { prevKv })` into etcd's request objects. */
+/** Turns the arguments of calls such as `put(key, value, { prevKv })` into etcd's request objects. */
 import { ArgumentError, describe, isBytes } from "../error.js";
 import { checkCount } from "../instance.js";
 
 type CamelCase<Name> = Name extends `${infer Head}_${infer Tail}` ? `${Head}${Capitalize<CamelCase<Tail>>}` : Name;
 
-/** The fields of a request other than `Given`, by etcd's names or in camel case. */
-export type Options<Request, Given extends keyof Request> = Partial<Omit<Request, Given>> & {
+/** The fields of a request other than `Given`, in camel case. */
+export type Options<Request, Given extends keyof Request> = {
   readonly [Name in keyof Omit<Request, Given> as CamelCase<Name>]?: Request[Name];
 };
 
 /** A time in milliseconds, alone or as an option. */
 export type Now = number | { readonly now: number };
 
-/**
- * Calls `run` with the request and the time that a method's arguments stand for. They are a request and perhaps a time,
- * or else the parameters of `usage`, such as `put(key, value, options)`.
- */
+/** Calls `run` with the request and the time that a method's arguments stand for. `usage` names the parameters. */
 export function withRequest<T>(usage: string, args: readonly unknown[], run: (request: never, now: number) => T): T {
-  const takesTime = usage.endsWith("{ now })");
-  const [first, second, third] = args;
-  // `map` and `forEach` pass an index after the request.
-  if (
-    isRecord(first) &&
-    (typeof second === "number" || ((second === undefined || second === null) && !usage.startsWith("leaseGrant")))
-  )
-    return run(first as never, (takesTime ? second : 0) as number);
+  const parameters = usage.match(/\w+(?=[,)])/g)?.filter((name) => !/^(stream|options)$/.test(name)) ?? [];
   return withUsage(usage, () => {
-    if (isRecord(first) && (!takesTime || third !== undefined))
-      throw new ArgumentError("a request object must have all the fields itself");
-    const { now, ...request } = isRecord(first)
-      ? { ...first, now: timeOf(second) }
-      : fieldsOf(usage.match(/\w+(?=[,)])/g)?.filter((name) => !/^(stream|options)$/.test(name)) ?? [], args);
-    if (takesTime) checkCount(now, "now");
+    const { now, ...request } = fieldsOf(parameters, args);
+    if (usage.endsWith("{ now })")) checkCount(now, "now");
     else if (now !== undefined) throw new ArgumentError("now is no option of this call");
     return run(request as never, now as number);
   });

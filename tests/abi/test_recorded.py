@@ -1,9 +1,9 @@
-"""The C package keeps the ABI of every release."""
+"""The C package keeps the recorded ABI."""
 
 import sys
 
 import pytest
-from abi_facts import PREFIX, describe, describe_package, released, shared_library, subtract
+from abi_facts import PREFIX, describe, describe_package, recorded, shared_library, subtract
 
 HEADER = """
 #define QUORATE_SIZE 4
@@ -15,10 +15,10 @@ const char *quorate_status_str(int32_t status);
 
 
 @pytest.mark.skipif(sys.maxsize < 2**32, reason="the stored layouts are those of 64-bit platforms")
-def test_released_declarations_are_unchanged() -> None:
+def test_recorded_declarations_are_unchanged() -> None:
     current = describe_package(PREFIX)
-    assert released()
-    lost = subtract(released(), current)
+    assert recorded()
+    lost = subtract(recorded(), current)
     assert not lost, "\n".join(f"{name} had {facts}, and now has {current.get(name)}" for name, facts in lost.items())
 
 

@@ -1,0 +1,3 @@
+"""The name that stored pickles have for `_records.cluster_node`."""
+
+from ._records.cluster_node import *  # noqa: F403

@@ -1,0 +1,3 @@
+"""The name that stored pickles have for `_records.sim`."""
+
+from ._records.sim import *  # noqa: F403
