@@ -622,7 +622,7 @@ pub unsafe extern "C" fn quorate_sim_world_view(
         // SAFETY: the header requires that `world` is NULL or a live handle, and `view` is NULL or writable.
         unsafe {
             write_string(world, view, |world| {
-                world.view = json(&world.inner.serializable_view());
+                world.view = json(&world.inner.view());
                 &world.view
             })
         }

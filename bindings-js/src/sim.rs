@@ -160,7 +160,7 @@ impl RawWorld {
     }
 
     pub fn view(&self) {
-        write_json(&self.world.serializable_view());
+        write_json(&self.world.view());
     }
 
     /// Writes the recorded events from index `start` to the outbox.
@@ -283,9 +283,19 @@ pub(crate) fn or_report<T>(result: Result<T, Error>) -> Option<T> {
         error::report(error::Report {
             code: error.code(),
             message: error.to_string(),
-            details: error.subject().map(|number| number.to_string()).unwrap_or_default(),
+            details: details(&error),
             ..error::Report::default()
         });
     };
     result.map_err(report).ok()
+}
+
+/// Returns the properties of an error beside its code and its message, as JSON.
+fn details(error: &quorate_simulator::Error) -> String {
+    if let quorate_simulator::Error::Script { line, reason } = error {
+        return format!("{{\"line\":{line},\"reason\":{}}}", crate::json::text(reason, ""));
+    }
+    error
+        .subject()
+        .map_or("{}".into(), |subject| format!("{{\"subject\":{subject}}}"))
 }

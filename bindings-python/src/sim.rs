@@ -215,7 +215,7 @@ impl World {
 
     /// Returns the current state as a `View`: machines, logs, timers, messages in flight and clients.
     fn view<'py>(&self, py: Python<'py>) -> PyResult<View<'py>> {
-        object(py, &self.0.lock(py)?.serializable_view(), Style::JSON).map(View)
+        object(py, &self.0.lock(py)?.view(), Style::JSON).map(View)
     }
 
     /// Returns the recorded events from index `start` on, each an `Event`. Seeking backwards shortens the list.

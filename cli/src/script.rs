@@ -104,7 +104,9 @@ fn timeline(world: &World) -> Vec<String> {
             What::Role { node, role, .. } if *at > 0 && ["leader", "master"].contains(role) => {
                 format!("  machine {node} becomes {role}")
             }
-            What::Told { node, channel, text } if STAGES.contains(channel) => {
+            What::Told {
+                node, channel, text, ..
+            } if STAGES.contains(channel) => {
                 format!("  machine {node}: {channel} {text}")
             }
             What::Violated { invariant, text } => format!("  violation of {invariant}: {text}"),

@@ -108,11 +108,12 @@ impl Kind {
     }
 
     /// Returns whether this is a setting that stored scripts have, and that no longer has an effect.
-    pub(crate) fn ignores_setting(self, name: &str, value: &str) -> bool {
+    /// Without a value, only the name is checked.
+    pub(crate) fn ignores_setting(self, name: &str, value: Option<&str>) -> bool {
         match (self, name) {
-            (_, "rules") => matches!(value, "3" | "4" | "latest"),
-            (Self::Sentinel | Self::Cluster, "client") => matches!(value, "parts" | "whole"),
-            (Self::Sentinel, "check-every") => parse_time(value).is_some(),
+            (_, "rules") => matches!(value, None | Some("3" | "4" | "latest")),
+            (Self::Sentinel | Self::Cluster, "client") => matches!(value, None | Some("parts" | "whole")),
+            (Self::Sentinel, "check-every") => value.is_none_or(|value| parse_time(value).is_some()),
             _ => false,
         }
     }

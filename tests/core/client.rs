@@ -396,6 +396,10 @@ fn a_timed_out_request_fails_and_its_late_reply_is_discarded() {
         address: address(),
         sent: true,
     };
+    let error = Error::WithCause {
+        error: Box::new(error),
+        cause: "db:6379 silent for 0.1 s".into(),
+    };
     assert!(error.may_be_done());
     assert_eq!(drained(&mut client), [Said::Failed(slow, error)]);
     client.received(1, b":1\r\n:2\r\n", 111).expect("it stands");

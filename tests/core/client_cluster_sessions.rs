@@ -106,7 +106,7 @@ fn a_session_whose_slot_has_moved_says_so() {
         _ => cluster(address, command),
     }));
     assert!(matches!(error, quorate::client::Error::SessionMoved { .. }), "{error}");
-    assert_eq!(error.cause_text(), Some("slot 5061 belongs to b:1"));
+    assert!(error.to_string().ends_with("slot 5061 belongs to b:1"), "{error}");
 }
 
 #[test]

@@ -1,7 +1,5 @@
 //! The client's events, statistics and explanations of timeouts, against scripted servers.
 
-use std::assert_matches;
-
 use quorate::client::{Channels, Client, Config, EventKind, Level};
 
 use crate::client_guarantees::{LOADING, close_all, connected, only_error, pipeline, results, server};
@@ -351,12 +349,15 @@ fn a_busy_client_does_not_survey_the_sentinels() {
 }
 
 #[test]
-fn without_explanations_a_timeout_keeps_its_variant() {
+fn a_timeout_names_its_cause_in_the_error_and_the_log() {
     let mut net = connected("redis://a:1?timeout_ms=100");
     net.client.set_event_level(Some(Level::Warning));
     net.submit("INCR a");
     let error = only_error(net.wait(100, &mut |_, _| None));
-    assert_matches!(error, quorate::client::Error::TimedOut { .. });
+    assert_eq!(
+        (error.code(), error.cause_text()),
+        ("timed_out", Some("a:1 silent for 0.1 s"))
+    );
     assert_eq!(log(&mut net), ["warning INCR timed out: a:1 silent for 0.1 s"]);
 }
 

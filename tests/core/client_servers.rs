@@ -355,7 +355,7 @@ fn moved_redirects_a_command_but_ends_a_session() {
     let session = net.client.session();
     let watch = net.client.submit_in(session, &["WATCH", "foo"], 0).expect("a session");
     let ended = net.settle(&mut moved);
-    assert_matches!(&ended[..], [(request, Err(Error::SessionLost(_)))] if *request == watch);
+    assert_matches!(&ended[..], [(request, Err(Error::SessionMoved { .. }))] if *request == watch);
     let refused = net.client.submit_in(session, &["GET", "foo"], 0);
     assert_matches!(refused, Err(Error::SessionLost(_)));
 
@@ -448,7 +448,7 @@ fn unreachable_seeds_or_disabled_cluster_support_fail_the_request() {
     let nobody = net.settle(&mut |_, _| None);
     assert_matches!(
         &nobody[..],
-        [(ended, Err(Error::Unreachable(address)))] if *ended == request && address.host == "a"
+        [(ended, Err(error))] if *ended == request && error.code() == "unreachable" && error.to_string().contains("a:1")
     );
 
     let request = net.submit("GET foo");

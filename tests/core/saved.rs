@@ -126,12 +126,12 @@ fn a_state_without_a_checksum_must_parse_to_its_end() {
 }
 
 #[test]
-fn a_store_without_a_checksum_is_verified_by_its_hash() {
+fn a_store_without_a_checksum_is_verified_by_its_snapshot() {
     let mut bytes = stored("store");
     let value = bytes
         .iter()
         .rposition(|&byte| byte == b'3')
         .expect("the value of the key a");
     bytes[value] = b'4';
-    assert!(Store::from_state(&bytes).is_err_and(|error| error.to_string().contains("checksum")));
+    assert!(Store::from_state(&bytes).is_err());
 }

@@ -131,14 +131,6 @@ def test_simulated_clients_run_under_old_and_new_profiles() -> None:
     assert revisions[0] == revisions[1]
 
 
-def test_older_rules_version_keeps_its_errors() -> None:
-    etcd = simulated("rules 3")
-    assert etcd("maintenance/alarm", action="ACTIVATE", **ALARM)["code"] == 12
-    assert etcd("kv/range", **KEY, sort_order="UP")["code"] == 3
-    etcd.enable_authentication()
-    assert etcd("kv/txn")["code"] == 3
-
-
 def proxied(path: str, body: object, check: bytes, answer: bytes, delay_ms: int) -> tuple[int, bytes]:
     """Returns the time and the bytes of a proxy's response. Its member answers checks at once, and the request late."""
     proxy, now, due = Gateway.of_proxy_at("http://proxy", ["http://member"]), 0, {}

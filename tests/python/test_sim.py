@@ -596,11 +596,21 @@ def test_public_names() -> None:
     assert "quorate.sim" in sys.modules
 
 
-def test_a_report_names_old_rules_and_keeps_its_text():
-    old, new = (World.from_script(f"raft\n{rules}\nrun 1s").run() for rules in ("", "rules latest"))
-    assert "old rules 3" in old.notice
+def test_a_report_tells_that_an_earlier_release_saved_its_script():
+    old, new = (World.from_script(f"raft\n{rules}\nrun 1s").run() for rules in ("rules 3", ""))
+    assert "earlier release" in old.notice
     assert new.notice is None
-    assert str(old).startswith("0 as expected")
+    assert old.hash == new.hash
+
+
+def test_unpickling_warns_if_the_world_ends_differently():
+    world = World("raft")
+    world.run_for(1_000_000)
+    pickled = pickle.dumps(world)
+    assert world.state_hash().encode() in pickled
+    with pytest.warns(RuntimeWarning, match="has changed since it was saved"):
+        restored = pickle.loads(pickled.replace(world.state_hash().encode(), b"0" * 16))
+    assert restored.now == world.now
 
 
 @pytest.mark.parametrize(

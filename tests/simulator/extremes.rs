@@ -52,17 +52,26 @@ fn extreme_numbers_in_actions_and_queries_cause_no_panic() {
 #[test]
 fn events_and_actions_end_before_the_clock_overflows() {
     for kind in ["raft", "sentinel", "cluster", "revision"] {
-        let script = |at: u64| format!("{kind}\ndrift 1 1000\nat {at}us#1000\nevents 500");
-        let mut world = World::from_script(&script(u64::MAX)).unwrap();
-        assert_eq!(world.run().events, 1000, "{kind}");
-        assert_eq!(world.now(), u64::MAX);
-        let error = world.act("crash 1").unwrap_err().to_string();
+        // Only a world without running machines can skip that far.
+        let stopped_at = |at: u64| {
+            let mut world = World::from_script(&format!("{kind}\ndrift 1 1000")).unwrap();
+            world.run();
+            for node in 1..=world.view().machines.len() {
+                world.act(&format!("crash {node}")).unwrap();
+            }
+            world.run_until(at);
+            world
+        };
+        let mut world = stopped_at(u64::MAX);
+        let error = world.act("restart 1").unwrap_err().to_string();
         assert!(error.contains("no action after 2^60us"), "{error}");
         assert_eq!(world.view().now, u64::MAX);
 
-        let mut world = World::from_script(&script(1 << 60)).unwrap();
-        assert!(world.run().events > 1000, "{kind}");
-        world.act("crash 1").unwrap();
+        let mut world = stopped_at((1 << 60) - 1_000_000);
+        let events = world.event_count();
+        world.act("restart 1").unwrap();
+        world.run_until(u64::MAX);
+        assert!(world.event_count() > events, "{kind}");
     }
 }
 

@@ -2,8 +2,8 @@
 
 use quorate_simulator::World;
 
-fn holds(kind: &str, rules: &str, steps: &str) {
-    let script = format!("{kind}\nrules {rules}\nclients 1\nrun 12s\n{steps}\nexpect violations == none");
+fn holds(kind: &str, steps: &str) {
+    let script = format!("{kind}\nclients 1\nrun 12s\n{steps}\nexpect violations == none");
     let report = World::from_script(&script).expect("a script").run();
     assert!(report.is_ok(), "{report}");
 }
@@ -12,7 +12,6 @@ fn holds(kind: &str, rules: &str, steps: &str) {
 fn sentinels_flag_only_a_busy_server_and_kill_its_script() {
     holds(
         "sentinel",
-        "latest",
         "refused invalid_script busy 4 1s
         loading 1 600s
         oom 1 600s
@@ -31,7 +30,6 @@ fn a_world_recovers_from_busy_oom_loading_and_operator_writes() {
     for kind in ["sentinel", "cluster"] {
         holds(
             kind,
-            "latest",
             "command 1 rpush b x
             refused refused command 1 blpop {b}empty 0
             refused refused command 1 multi
@@ -47,17 +45,4 @@ fn a_world_recovers_from_busy_oom_loading_and_operator_writes() {
             until converged == yes within 60s",
         );
     }
-}
-
-#[test]
-fn rules_version_3_refuses_shutdown_and_restarts_without_loading() {
-    holds(
-        "sentinel",
-        "3",
-        "refused refused command 1 shutdown
-        command 1 config set key-load-delay 1000000
-        crash 1
-        restart 1
-        command 1 ping",
-    );
 }

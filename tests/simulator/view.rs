@@ -192,7 +192,7 @@ fn views_and_events_serialize_to_json() {
     );
     assert_eq!(
         first["log"][1],
-        json!({"index": 3, "term": 2, "kind": "normal", "text": "c1#1 x=1"})
+        json!({"index": 3, "term": 2, "kind": "normal", "text": "c1#1 x=1", "command": "x=1"})
     );
     assert_eq!(first["values"], json!({"x": "1"}));
     assert_eq!(view["machines"][2]["role"], "down");
@@ -216,6 +216,10 @@ fn views_and_events_serialize_to_json() {
         (&of("sent")["kind"], &of("sent")["from"], &of("sent")["to"]),
         (&json!("Vote"), &json!("1"), &json!("2"))
     );
+    assert_eq!(of("sent")["raft"]["term"], 2);
+    assert_eq!(of("told")["details"], json!({"peer": 1, "term": 2}));
+    assert_eq!(of("answered")["fate"], "ok");
+    assert!(events.iter().any(|event| event["op"] == "x=1"));
     assert_eq!(of("acted")["text"], "timeout 1");
     assert_eq!(of("role")["role"], "candidate");
 
@@ -225,8 +229,8 @@ fn views_and_events_serialize_to_json() {
     );
 }
 
-/// What was said over a channel while a script was carried out, with who said it.
-fn said(script: &str, channel: &str) -> (World, Vec<(u64, String)>) {
+/// Runs a script, and returns the details of the events on a channel, each with its machine or client.
+fn said(script: &str, channel: &str) -> (World, Vec<(u64, Value)>) {
     let mut world = World::from_script(script).expect("a script");
     let report = world.run();
     assert!(report.is_ok(), "{report:?}");
@@ -234,13 +238,15 @@ fn said(script: &str, channel: &str) -> (World, Vec<(u64, String)>) {
         What::Told {
             node: who,
             channel: over,
-            text,
+            details,
+            ..
         }
         | What::Learned {
             client: who,
             channel: over,
-            text,
-        } if *over == channel => Some((*who, text.clone())),
+            details,
+            ..
+        } if *over == channel => Some((*who, written(details))),
         _ => None,
     });
     let lines = lines.collect();
@@ -253,25 +259,43 @@ fn dropped_entries_lost_writes_and_redirects_emit_events() {
     let minority = "raft\nnodes 5\ntimers off\nretries 0\ntimeout 1\nuntil converged == yes within 500ms\n\
         partition 1 2 c1 | 3 4 5 c2\ntimeout 3\nuntil leader == 3 within 300ms\nask c1 x=old 1\nask c2 x=new 3\n\
         until client c2 == ok within 300ms\nheal\nuntil converged == yes within 1s";
-    let (_, dropped) = said(minority, "drops");
-    assert_eq!(
-        dropped,
-        [(1, "3: term 2, not 3".into()), (2, "3: term 2, not 3".into())]
-    );
+    let (_, mut dropped) = said(minority, "drops");
+    dropped.sort_by_key(|(node, _)| *node);
+    let conflict = json!({"index": 3, "term": 3, "own_term": 2});
+    assert_eq!(dropped, [(1, conflict.clone()), (2, conflict)]);
 
     // What only the old master had is lost when it is made a replica, and not before.
     let split = "sentinel\nseed 4\nclients 2\nuntil converged == yes within 15s\npartition 1 4 c1 | 2 3 5 6 c2\nrun 14s\n\
         expect lost == 0\nheal\nuntil role 1 == slave within 30s\nstop-clients\nuntil converged == yes within 60s";
     let (world, lost) = said(split, "loses");
-    let count = world.ask("lost").expect("worlds of sentinels know it");
-    assert_eq!(lost, [(1, format!("{count} writes"))]);
-    assert!(count.parse::<u64>().is_ok_and(|count| count > 50), "{count}");
+    let count: u64 = world.ask("lost").unwrap().parse().unwrap();
+    assert_eq!(lost, [(1, json!({"count": count}))]);
+    assert!(count > 50, "{count}");
 
     // A slot that has moved (12182 is that of `foo`): its old owner says where to.
     let moved = "cluster\nseed 2\nuntil converged == yes within 5s\nask c1 foo=1\nuntil client c1 == ok\nmove-slot 12182 1\n\
         until owners 12182 == 1 within 5s\nask c1 foo?\nuntil client c1 == ok";
-    let (_, redirected) = said(moved, "redirected");
-    assert_eq!(redirected, [(1, "3: MOVED 12182 to 1".into())]);
+    let (world, redirected) = said(moved, "redirected");
+    assert_eq!(
+        redirected,
+        [(1, json!({"peer": 3, "reason": "MOVED", "slot": 12182, "target": 1}))]
+    );
+    let has = |field: &str, value: Value| world.events().iter().any(|event| written(event)[field] == value);
+    assert!(has("error", json!("MOVED 12182 10.0.0.1:6379")) && has("command", json!(["GET", "foo"])));
+}
+
+#[test]
+fn a_sleeping_client_still_believes_that_it_holds_the_lock() {
+    let (mut world, held) = said("revision\nconsumers 1\nrun 5s", "holds");
+    let token = &held[0].1["token"];
+    for (action, process, activity) in [
+        ("sleep c1", "asleep", json!({"kind": "holds", "token": token})),
+        ("kill c1", "dead", json!({"kind": "idle"})),
+    ] {
+        world.act(action).unwrap();
+        let client = written(&world.view().clients[0]);
+        assert_eq!((&client["process"], &client["activity"]), (&json!(process), &activity));
+    }
 }
 
 #[test]

@@ -422,7 +422,7 @@ test("a link to a run that has changed opens, and says so", async () => {
   const saved = await page.evaluate(() => document.querySelector("quorum-lab").exportTrace());
   assert.equal(await page.getByRole("note").count(), 0);
   const old = saved.replace(/;rules=\d+;hash=\w+/, ";rules=1;hash=0000000000000abc");
-  for (const [locale, notice] of [["en", /has changed .* 0000000000000abc under version 1/], ["zh-CN", /与保存时不同.*0000000000000abc/]]) {
+  for (const [locale, notice] of [["en", /has changed .* 0000000000000abc/], ["zh-CN", /与保存时不同.*0000000000000abc/]]) {
     const other = await browser.open({ locale, hash: `#run=${deflateRawSync(old).toString("base64url")}` });
     await other.getByRole("note").filter({ hasText: notice }).waitFor();
     await other.evaluate(() => document.querySelector("quorum-lab").load("raft\nrun 1s\nhash 0000000000000def"));

@@ -2,6 +2,7 @@
 import type { View } from "quorate/sim/slim";
 import type { Deed, KindOfWorld, Scene } from "./kinds/kind.js";
 import type { Run } from "./run.js";
+import { hasActivity } from "./stage/figures.js";
 import type { Words } from "./words.js";
 
 /** What parts some from others. `partition` would mend the cuts that there are. */
@@ -35,7 +36,7 @@ export function deedsOf({ view, chosen, language }: Pick<Scene, "view" | "chosen
 
 /** The first client that does not ask all the time by itself: it has time for what somebody asks. */
 export function idleClient({ clients }: View): string {
-  const busy = clients.filter(({ busy, doing }) => busy || doing).map(({ client }) => client);
+  const busy = clients.filter((client) => client.busy || hasActivity(client)).map(({ client }) => client);
   return `c${[...busy, 0].findIndex((_, at) => !busy.includes(at + 1)) + 1}`;
 }
 

@@ -27,7 +27,7 @@ const PATIENCE = 3_000;
 
 /** Finds the goals that a saved run has reached at any time, and leaves it at its start. */
 export function findReached(goals: readonly Goal[], run: Run): void {
-  const changes = run.events.filter((event) => /^(role|told|learned|violated|acted)$/.test(event.what) || (event.what === "answered" && event.text.includes("unknown")));
+  const changes = run.events.filter((event) => /^(role|told|learned|violated|acted)$/.test(event.what) || (event.what === "answered" && event.fate === "unknown"));
   const times = [...new Set(changes.map(({ at }) => at))];
   const [done, until] = [new Set<string>(), performance.now() + PATIENCE];
   for (const time of [run.end, ...times.filter((_, index) => index % Math.ceil(times.length / MOMENTS) === 0)]) {

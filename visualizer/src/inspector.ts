@@ -46,7 +46,7 @@ function client(scene: Scene, kind: KindOfWorld, w: Words): TemplateResult {
   const client = view.clients.find(({ client }) => `c${client}` === scene.chosen);
   return html`<h2>${w.client} ${scene.chosen}</h2>
     ${client?.last ? html`<p><code>${client.last.op}</code> ${w.fate[client.last.fate]}${client.last.answer ? html` <code>${client.last.answer}</code>` : nothing}</p>` : nothing}
-    ${client?.doing ? html`<p>${kind.doing?.(client.doing, language) ?? client.doing}</p>` : nothing}
+    ${client?.doing ? html`<p>${kind.doing?.(client, language) ?? client.doing}</p>` : nothing}
 
     ${asking(scene, w, scene.chosen!)}
     ${drawLinks(scene, w, scene.chosen!, view.machines.map(({ node }) => String(node)))}`;

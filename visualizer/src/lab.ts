@@ -388,7 +388,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
     // A seed or a size names a run, and Raft's has a client that works on its own. Otherwise the student writes.
     if (first === "raft" && (this.seed || this.nodes)) rest.splice(-1, 0, "clients 1", "think 400ms");
     const own = [this.seed && `seed ${this.seed}`, this.nodes && `nodes ${this.nodes}`].filter(Boolean);
-    return [first, "rules latest", ...own, ...rest.filter((line) => !(this.seed && line.startsWith("seed ")))].join("\n");
+    return [first, ...own, ...rest.filter((line) => !(this.seed && line.startsWith("seed ")))].join("\n");
   }
 
   /** Opens a script, unless another was opened before it is there. What goes wrong is said. The page's own scripts are known to end, and need no `patience`. */
@@ -591,7 +591,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
     const notices = html`
       ${mistakes[0] ? html`<div class="wrong mistakes" role="alert" tabindex="0">${mistakes.slice(0, MISTAKES).map((mistake) => html`<p><b>${w.line(mistake.line)}:</b> ${this.#describe(mistake)}</p>`)}</div>` : nothing}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
-      ${session.tour.oldRules ? html`<p class="hint old-rules">${this.#describe({ code: "old_rules", message: session.tour.oldRules })}</p>` : nothing}
+      ${session.tour.notice ? html`<p class="hint earlier">${this.#describe({ code: "earlier_release", message: session.tour.notice })}</p>` : nothing}
       ${session.tour.changed ? html`<p class="broken" role="note">${this.#describe({ code: "run_changed", message: session.tour.changed })}</p>` : nothing}`;
     if (session.isTold) {
       const answered = (right: boolean) => this.#announce("ql-answer", { tour: session.tour.name, right });

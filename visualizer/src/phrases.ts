@@ -147,7 +147,7 @@ const ERRORS: Readonly<Record<string, string>> = {
   no_step: "这一行必须跟在某一步的文字之后（$2）",
   no_panel: "没有这个面板（$2）",
   failed_step: "这一步没有成功（$2）",
-  old_rules: "这次运行使用的是旧版规则；加上设置 rules latest 即可运行当前的代码（$2）",
+  earlier_release: "这次运行由早先的版本保存，现在的结果可能不同（$2）",
   run_changed: "这次运行与保存时不同：如果脚本没有改动过，那就是之后有规则被修正了（$2）",
 };
 

@@ -1,5 +1,5 @@
 /** A run: a world, how far it was played, and the branches that began where somebody changed its past. */
-import { type Event, type Kind, type Moment, type View, World } from "quorate/sim/slim";
+import { type ClientView, type Event, type Kind, type Moment, type View, World } from "quorate/sim/slim";
 import { type Engine, type Holder, engineOf, hold, release } from "./engine.js";
 
 /** What a diagram is drawn from. */
@@ -115,7 +115,7 @@ export class Run implements Holder {
   get view(): View {
     if (this.#view) return this.#view;
     const view = this.#line.world.view();
-    const guests = { client: GUESTS, busy: true, target: 0, attempts: 0, last: null, doing: "" };
+    const guests = { ...idleClient(GUESTS), busy: true };
     return (this.#view = this.#hasGuests ? { ...view, clients: [...view.clients, guests] } : view);
   }
 
@@ -336,4 +336,9 @@ function extend(line: Line): void {
   if (dropped > line.dropped + line.events.length) [line.events, line.dropped] = [[], dropped];
   for (const event of line.world.events(line.dropped + line.events.length)) line.events.push(event);
   line.end = moment;
+}
+
+/** Returns the view of a client that has done nothing. */
+export function idleClient(client: number): ClientView {
+  return { client, busy: false, target: 0, attempts: 0, last: null, process: "awake", activity: { kind: "idle" }, doing: "" };
 }

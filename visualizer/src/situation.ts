@@ -95,7 +95,7 @@ function ofRaft(run: Run, t: Said, hidesAnswer: boolean): Situation {
   if (shortfall(tallies)) return { text: (shortfall(contacts(leader, view)) ? t.alone : t.outdated)(leader.node), isBad: true, deed };
   if (!isMember(leader, leader.node)) return { text: t.removed(leader.node), isBad: true, deed };
   if (run.kind === "raft" || !run.ask("queue").includes("@")) return { text: t.leader(leader.node) + explain(tallies[1] ? t.joint(tallies[0]!, tallies[1]) : t.spare(tallies[0]!)), deed };
-  const [holder, second] = view.clients.flatMap(({ client, doing }) => (doing.includes("holds") ? `c${client}` : []));
+  const [holder, second] = view.clients.flatMap(({ client, activity }) => (activity.kind === "holds" ? `c${client}` : []));
   return { text: second ? t.both : holder ? t.holds(holder) : t.free, isBad: Boolean(second), deed: { label: t.kill, action: holder ? `kill ${holder}` : "" } };
 }
 

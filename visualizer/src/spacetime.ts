@@ -249,8 +249,7 @@ function drawBars({ pen, captions, run, kind, lanes, to, y, step, places, height
 
 function asking(event: Event): Turn | undefined {
   if (event.what === "asked") return { lane: `c${event.client}`, serial: event.serial, begins: event.text };
-  // The answer stands behind what was asked: `x=1 ok`.
-  if (event.what === "answered") return { lane: `c${event.client}`, sign: FATES[event.text.split(" ")[1] as keyof typeof FATES] };
+  if (event.what === "answered") return { lane: `c${event.client}`, sign: FATES[event.fate] };
   return killed(event, FATES.unknown);
 }
 
@@ -310,7 +309,7 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
       if (isGuestRequest(event)) {
         commands.set(row, event);
         errors.delete(row);
-      } else if (event.text.startsWith('!"')) errors.set(row, event);
+      } else if (event.error !== undefined) errors.set(row, event);
       if (drawnRows.get(link) === row && !isHovered) continue;
       drawnRows.set(link, row);
     }
@@ -320,8 +319,8 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
     pen.globalAlpha = isHovered ? 1 : isQuiet ? 0.15 : isLevel ? 0.2 : event.at > run.now || event.kind.endsWith("Resp") ? 0.3 : 0.65;
     pen.lineWidth = isHovered ? 3 : isLevel ? 1 : 1.2;
     (isLevel && !isHovered ? line : arrow)(pen, a, y(event.sent), b, y(event.at));
-    // From close by there is room for what it says, beside its beginning. Raft's messages, whose text starts with the term, read better by name.
-    if (span <= CLOSE && !isQuiet && !/^t\d/.test(event.text)) {
+    // From close by there is room for what it says, beside its beginning. Raft's messages read better by name.
+    if (span <= CLOSE && !isQuiet && !event.raft) {
       const text = short(event.text.replace(/^!?"(.*)"$/, "$1"), LABEL);
       captions.push({ text, x: a + (b > a ? 7 : -7 - widthOf(text, 11)), y: y(event.sent) - 5 });
     } else if (kind.name && !isQuiet && !event.kind.endsWith("Resp") && !(event.from + event.to).includes("c")) {
@@ -333,7 +332,7 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
   }
   // An error stands below its line and a command above. Where they crowd, the errors are kept.
   for (const error of [...errors.values()].reverse()) {
-    const text = short(error.text.replace(/^!"|"$/g, ""), 2 * LABEL);
+    const text = short(error.error!, 2 * LABEL);
     captions.push({ text, x: places.get(error.to)! - 7 - widthOf(text, 11), y: y(error.sent) + ROW, isError: true });
   }
   for (const command of [...commands.values()].reverse()) {

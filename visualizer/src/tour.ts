@@ -1,9 +1,9 @@
 /** Guided tours: scenarios of the project's tests, whose texts are told at the moments at which they stand. */
-import { type Moment, World } from "quorate/sim/slim";
+import { type Moment, type SimError, World } from "quorate/sim/slim";
 import englishTitles from "virtual:titles/en";
 import { deferredTexts } from "./deferred-texts.js";
 import { engineOf, withEngine } from "./engine.js";
-import { Run, SLICE, type Way, advance } from "./run.js";
+import { Run, type Way, advance } from "./run.js";
 import { ADDITION, type Mistake, NARRATES, type Narration, type Translations, narrationsOf, titleOf } from "./narration.js";
 
 /** Something that is told at a moment. */
@@ -30,8 +30,8 @@ export interface Tour {
   readonly hash: string;
   /** The engine's notice, if the run differs from the one that was saved. */
   readonly changed: string | undefined;
-  /** The engine's notice, if the run used old rules. */
-  readonly oldRules: string | undefined;
+  /** The engine's notice, if an earlier release has saved the run, and it may end differently now. */
+  readonly notice: string | undefined;
 }
 
 const titles = deferredTexts(englishTitles, "titles");
@@ -104,10 +104,10 @@ function parse(lines: string[], mistakes: Mistake[]): World {
     try {
       return World.fromScript(lines.join("\n"));
     } catch (error) {
-      const [, line, message] = /^line (\d+): (.*)/.exec((error as Error).message) ?? [];
-      if (!message || mistakes.length === SKIPPED || !lines.some((text) => NARRATES.test(text))) throw error;
-      mistakes.push({ line: Number(line), code: "failed_step", message });
-      lines[Number(line) - 1] = "";
+      const { line, reason } = error as SimError;
+      if (!line || !reason || mistakes.length === SKIPPED || !lines.some((text) => NARRATES.test(text))) throw error;
+      mistakes.push({ line, code: "failed_step", message: reason });
+      lines[line - 1] = "";
     }
   }
 }
@@ -126,7 +126,6 @@ async function carryOut(lines: readonly string[], panels: readonly string[], mis
   const timed: string[] = [];
   const isSetting = settingLines(lines, world);
   const hasAdditions = lines.some((line) => ADDITION.test(line));
-  const [kindLine] = isSetting;
   let panel: string[] = [];
   let telling: (typeof tellings)[number] | undefined;
   let way = { world, why: "", from: 0 };
@@ -135,7 +134,7 @@ async function carryOut(lines: readonly string[], panels: readonly string[], mis
       const id = PANEL.exec(lines[line]!)?.[1];
       if (id) [panel, telling] = [panels.includes(id) ? compact(lines[line]!).split(" ").slice(2, 12) : [], undefined];
       if (id && id !== "auto" && !panel[0]) mistakes.push({ line: line + 1, code: "no_panel", message: `there is no panel ${id}, only ${panels.join(", ")}` });
-      if ((id || isSetting.has(line)) && !/^\s*rules\s/.test(lines[line]!)) timed.push(compact(lines[line]!));
+      if (id || isSetting.has(line)) timed.push(compact(lines[line]!));
       if (ADDITION.test(lines[line]!)) {
         if (telling) telling.end = line + 1;
         else mistakes.push({ line: line + 1, code: "no_step", message: "this line must follow a step's text" });
@@ -143,13 +142,11 @@ async function carryOut(lines: readonly string[], panels: readonly string[], mis
       }
       // A comment of an older script may begin like this too.
       else if (hasAdditions && /^\s*#\s*>/.test(lines[line]!)) mistakes.push({ line: line + 1, code: "no_addition", message: "expected #> and then show, place, more or act" });
-      if (line === kindLine) timed.push(`rules ${world.ask("setting rules")}`);
     }
     const ahead = lines[line] ?? "";
     // A long way to a moment is gone in parts.
-    const { at, events } = momentOf(ahead);
+    const at = timeOf(ahead);
     while (!advance(world, at - 1, performance.now() + TURN)) await rest();
-    for (; world.eventCount < events; await rest()) world.seekEvent(Math.min(events, world.eventCount + SLICE));
     await rest();
     const mark = /^\s*back\s+(\S+)/.exec(ahead)?.[1];
     // What was so far stays as a branch.
@@ -175,7 +172,7 @@ async function carryOut(lines: readonly string[], panels: readonly string[], mis
   run.switchTo(ids[0]!);
   run.seekMoment(beginning);
   const changed = report.failures.find(({ line }) => HASH.test(lines[line - 1] ?? ""))?.text;
-  return { run, title: titleOf(lines), chapters, mistakes, timed: timed.join("\n"), changed, oldRules: report.notice, ok: report.ok, report: report.text, hash: report.hash };
+  return { run, title: titleOf(lines), chapters, mistakes, timed: timed.join("\n"), changed, notice: report.notice, ok: report.ok, report: report.text, hash: report.hash };
 }
 
 /** Returns a line with single spaces, and without a comment at its end. */
@@ -211,8 +208,8 @@ function timedStep(step: string, before: Moment, after: Moment): string[] {
   return after.at === before.at && after.events === before.events ? [] : [at];
 }
 
-/** The moment that a line waits for, as `at 1500ms#1234` does; the beginning for others. */
-function momentOf(line: string): { at: number; events: number } {
-  const [, number, unit, events] = /^\s*at\s+(\d+)(us|ms|s)(?:#(\d+))?/.exec(line) ?? [];
-  return { at: number ? Number(number) * { us: 1, ms: 1_000, s: 1_000_000 }[unit as "us" | "ms" | "s"] : 0, events: Number(events ?? 0) };
+/** Returns the time that a line waits for, as `at 1500ms#1234` does, or 0. */
+function timeOf(line: string): number {
+  const [, number, unit] = /^\s*at\s+(\d+)(us|ms|s)/.exec(line) ?? [];
+  return number ? Number(number) * { us: 1, ms: 1_000, s: 1_000_000 }[unit as "us" | "ms" | "s"] : 0;
 }

@@ -240,14 +240,14 @@ export const raft: ReturnType<typeof raftTexts> = {
   snapshot: (node, index) => `S${node} 有了到 ${index} 为止的快照`,
   configured: (node, text) => `S${node} 得知成员变更：${text}`,
   told: {
-    votes: (node, who, rest) => `S${node} 投票给 S${who}（${rest.replace("in term ", "任期 ")}）`,
-    "would vote": (node, who) => `S${node} 愿意投票给 S${who}`,
-    refuses: (node, who, why) => `S${node} 拒绝投票给 S${who}：${REFUSALS[why] ?? why}`,
-    ignores: (node, who) => `S${node} 不理会 S${who} 的拉票：它仍能收到领导者的消息`,
-    rejects: (node, who, why) =>
-      `S${node} 拒绝 S${who} 的条目：与自己的日志接不上（${why.replace(/^term (\d+) at (\d+), has nothing/, "$2 处应为任期 $1，这里没有条目").replace(/^term (\d+) at (\d+), has term (\d+)/, "$2 处应为任期 $1，这里是任期 $3")}）`,
-    drops: (node, index, terms) =>
-      `S${node} 丢弃条目 ${index} 及其后的日志：${terms.replace(/term (\d+), not (\d+)/, "那里是任期 $1 的条目，领导者的却属于任期 $2")}`,
+    votes: (node, { peer, term }) => `S${node} 投票给 S${peer}（任期 ${term}）`,
+    "would vote": (node, { peer }) => `S${node} 愿意投票给 S${peer}`,
+    refuses: (node, { peer, reason = "" }) => `S${node} 拒绝投票给 S${peer}：${REFUSALS[reason] ?? reason}`,
+    ignores: (node, { peer }) => `S${node} 不理会 S${peer} 的拉票：它仍能收到领导者的消息`,
+    rejects: (node, { peer, index, term, ownTerm }) =>
+      `S${node} 拒绝 S${peer} 的条目：与自己的日志接不上（${index} 处应为任期 ${term}，这里${ownTerm ? `是任期 ${ownTerm}` : "没有条目"}）`,
+    drops: (node, { index, term, ownTerm }) =>
+      `S${node} 丢弃条目 ${index} 及其后的日志：那里是任期 ${ownTerm} 的条目，领导者的却属于任期 ${term}`,
     "gives way": (node) => `S${node} 不再领导：其他投票者早已保存的条目还没有写入它的磁盘`,
     "steps down": (node) => `S${node} 不再领导：得不到多数派的回应`,
     "refuses members": (node) => `S${node} 暂不接受新的成员变更：一次只能进行一项`,

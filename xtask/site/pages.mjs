@@ -15,6 +15,8 @@ const GENERATED = {
   "Rust API": "api/rust/quorate",
   "C API": "api/c",
 };
+/** The one chapter that is outside docs/. */
+const CHANGELOG = "CHANGELOG.md";
 const CODE_OR_LINK = /(`+)[^]*?\1|\]\((?!\w+:)([^)#\s]+)/g;
 
 if (process.argv[2] === "supports") process.exit();
@@ -42,7 +44,7 @@ console.log(JSON.stringify(book));
 function convert({ Chapter: page }) {
   page?.sub_items.forEach(convert);
   if (!page?.path) return;
-  const source = `docs/${page.path}`;
+  const source = join("docs", page.path);
   page.content = relink(page.content, source).replaceAll("```scenario", "```text");
   page.path = sitePath(source);
 }
@@ -52,6 +54,7 @@ function convert({ Chapter: page }) {
  * @param {string} path
  */
 function sitePath(path) {
+  if (path === CHANGELOG) return "changelog.md";
   const page = path.replace(/README\.md$/, "index.md");
   if (page.startsWith("docs/")) return relative("docs", page);
   // Web servers commonly hide names that start with a dot.
@@ -74,7 +77,7 @@ function relink(markdown, source) {
     if (existsSync(join(path, "README.md"))) path = join(path, "README.md");
     // The contents are in every page's sidebar.
     if (path === "docs/SUMMARY.md") path = "docs/README.md";
-    if (!path.startsWith("docs/")) linkedFiles.add(path);
+    if (!path.startsWith("docs/") && path !== CHANGELOG) linkedFiles.add(path);
     return `](${relative(folder, sitePath(path))}`;
   });
 }

@@ -10,6 +10,10 @@ import { QuorateError } from "../error.js";
 export class SimError extends QuorateError {
   /** The number of the machine or client that the error is about, if it is about one. */
   declare readonly subject?: number;
+  /** The number of the line, if a script cannot be read. */
+  declare readonly line?: number;
+  /** The message without that line's number. */
+  declare readonly reason?: string;
 }
 
 // The name is said as text, so that it survives a minifier.

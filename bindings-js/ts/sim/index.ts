@@ -1,7 +1,10 @@
 export { ArgumentError, FreedError, InternalError, NotInitializedError, QuorateError } from "../error.js";
 export { SimError } from "./error.js";
 export type {
+  Activity,
   ClientView,
+  Contents,
+  Details,
   EntryView,
   Event,
   Failure,

@@ -156,6 +156,7 @@ export interface EntryView {
   readonly term: number;
   readonly kind: "normal" | "conf-change";
   readonly text: string;
+  readonly command: string;
 }
 
 /** {@core quorate_simulator::VoteView} */
@@ -195,7 +196,7 @@ export interface WriteView {
 }
 
 /** {@core quorate_simulator::InFlight} */
-export interface InFlight {
+export interface InFlight extends Contents {
   readonly id: number;
   readonly kind: string;
   /** {@core} Machines are `1`, `2`, and clients `c1`. */
@@ -205,12 +206,37 @@ export interface InFlight {
   readonly arrives: number;
   readonly held: boolean;
   readonly text: string;
-  /** The fields of a message between Raft members, also those of etcd. */
+}
+
+/** {@core quorate_simulator::Contents} */
+export interface Contents {
   readonly raft?: RaftMessageView;
-  /** The words of a Redis command: up to 100, each cut after 100 bytes. */
   readonly command?: readonly string[];
-  /** The sender's current epoch, in a message on the cluster bus. */
   readonly epoch?: number;
+  readonly failed?: number;
+  readonly streamed?: string;
+  readonly op?: string;
+  readonly reply?: readonly string[];
+  readonly error?: string;
+}
+
+/** {@core quorate_simulator::Details} */
+export interface Details {
+  readonly peer?: number;
+  readonly informant?: number;
+  readonly target?: number;
+  readonly client?: number;
+  readonly term?: number;
+  readonly index?: number;
+  readonly ownTerm?: number;
+  readonly reason?: string;
+  readonly count?: number;
+  readonly rank?: number;
+  readonly delayMs?: number;
+  readonly slot?: number;
+  readonly token?: number;
+  readonly revision?: number;
+  readonly worker?: number;
 }
 
 /** {@core quorate_simulator::RaftMessageView} */
@@ -248,8 +274,18 @@ export interface ClientView {
   readonly target: number;
   readonly attempts: number;
   readonly last: Operation | null;
+  readonly process: "awake" | "asleep" | "dead";
+  readonly activity: Activity;
   readonly doing: string;
 }
+
+/** {@summary quorate_simulator::Activity} */
+export type Activity =
+  | { readonly kind: "idle" | "waits" | "stands" | "claims" }
+  | { readonly kind: "holds"; readonly token: number }
+  | { readonly kind: "worker"; readonly worker: number }
+  | { readonly kind: "watches"; readonly revision: number | null }
+  | { readonly kind: "proxy"; readonly watches: number };
 
 /** {@core quorate_simulator::Operation} */
 export interface Operation {
@@ -312,9 +348,9 @@ interface Message {
 
 type What =
   // Messages.
-  | (Message & { readonly what: "sent"; readonly message: number; readonly text: string })
+  | (Message & Contents & { readonly what: "sent"; readonly message: number; readonly text: string })
   | (Message & { readonly what: "lost"; readonly message: number | null; readonly why: "chance" | "cut" | "dropped" | "down" })
-  | (Message & { readonly what: "delivered"; readonly message: number; readonly sent: number; readonly text: string })
+  | (Message & Contents & { readonly what: "delivered"; readonly message: number; readonly sent: number; readonly text: string })
   // Machines.
   | { readonly what: "durable" | "crashed" | "started"; readonly node: number }
   | { readonly what: "role"; readonly node: number; readonly role: string; readonly term: number; readonly lead: number }
@@ -322,10 +358,11 @@ type What =
   | { readonly what: "applied" | "configured"; readonly node: number; readonly index: number; readonly text: string }
   | { readonly what: "refused"; readonly node: number; readonly reason: string }
   | { readonly what: "paused"; readonly node: number; readonly paused: boolean }
-  | { readonly what: "told"; readonly node: number; readonly channel: string; readonly text: string }
+  | { readonly what: "told"; readonly node: number; readonly channel: string; readonly text: string; readonly details: Details }
   // Clients.
-  | { readonly what: "learned"; readonly client: number; readonly channel: string; readonly text: string }
-  | { readonly what: "asked" | "answered"; readonly client: number; readonly serial: number; readonly text: string }
+  | { readonly what: "learned"; readonly client: number; readonly channel: string; readonly text: string; readonly details: Details }
+  | { readonly what: "asked"; readonly client: number; readonly serial: number; readonly text: string }
+  | { readonly what: "answered"; readonly client: number; readonly serial: number; readonly fate: "ok" | "refused" | "unknown"; readonly text: string }
   // The world.
   | { readonly what: "acted"; readonly text: string }
   | { readonly what: "violated"; readonly invariant: string; readonly text: string };

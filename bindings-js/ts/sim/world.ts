@@ -573,8 +573,7 @@ function made(world: raw.RawWorld | undefined): raw.RawWorld {
 
 /** @internal */
 export function simError(): SimError {
-  const subject = raw.error_details();
-  return Object.assign(new SimError(raw.error_code(), raw.error_message()), subject && { subject: Number(subject) });
+  return Object.assign(new SimError(raw.error_code(), raw.error_message()), JSON.parse(raw.error_details() || "{}") as object);
 }
 
 /** @internal */

@@ -57,8 +57,6 @@ pub(super) fn seal(kind: &str, machine: &impl Serialize) -> Vec<u8> {
 /// A state whose first line has been read.
 pub(super) struct Envelope<'a> {
     pub(super) body: Reader<'a>,
-    /// The first line's hash, if the state has no checksum.
-    unchecked_hash: Option<u64>,
 }
 
 impl<'a> Envelope<'a> {
@@ -80,17 +78,7 @@ impl<'a> Envelope<'a> {
         }
         Ok(Self {
             body: Reader::for_version(version, body),
-            unchecked_hash: stored_checksum.is_none().then_some(hash),
         })
-    }
-
-    /// Verifies a state without a checksum by the hash in its first line, for a machine whose hash has never changed.
-    #[cfg(feature = "revision")]
-    pub(super) fn check_hash(&self, hash: impl FnOnce() -> u64) -> Result<(), InvalidState> {
-        match self.unchecked_hash {
-            Some(stored) if stored != hash() => Err(damaged()),
-            _ => Ok(()),
-        }
     }
 }
 

@@ -8,7 +8,7 @@ use super::envelope::{Envelope, seal};
 use super::{InvalidState, Saved, expect_end, read};
 
 macro_rules! saved {
-    ($($(#[$feature:meta])? $machine:ty = $kind:literal $(, $hash:path)?;)+) => {
+    ($($(#[$feature:meta])? $machine:ty = $kind:literal;)+) => {
         $($(#[$feature])?
         impl Saved for $machine {
             fn state(&self) -> Vec<u8> {
@@ -19,7 +19,6 @@ macro_rules! saved {
                 let mut envelope = Envelope::open($kind, bytes)?;
                 let machine: Self = read(&mut envelope.body)?;
                 expect_end(&envelope.body)?;
-                $(envelope.check_hash(|| $hash(&machine))?;)?
                 Ok(machine)
             }
         })+
@@ -42,7 +41,7 @@ saved! {
     #[cfg(feature = "revision")]
     crate::revision::Auth = "auth";
     #[cfg(feature = "revision")]
-    crate::revision::Store = "store", Self::state_hash;
+    crate::revision::Store = "store";
     #[cfg(feature = "revision")]
     crate::etcd::recipes::Client = "client";
 }

@@ -21,7 +21,7 @@
 //! alone, and a reader does not compute it. The version is 4 or 5 only if the machine uses a field that the version
 //! before lacks.
 //!
-//! The oldest states have no `sum=`. They open if they parse to their end, and a store also checks its hash. Version 1
+//! The oldest states have no `sum=`. They open if they parse to their end, and a store's snapshot in them has a checksum of its own. Version 1
 //! begins with `quorate 0.1.0`.
 
 mod compact;

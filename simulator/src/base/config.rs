@@ -121,7 +121,7 @@ impl Config {
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
         match Self::NAMES.contains(&name) {
             true => self.set_own(name, value),
-            false if self.kind().ignores_setting(name, value) => Ok(()),
+            false if self.kind().ignores_setting(name, Some(value)) => Ok(()),
             false => self.setup.set(name, value),
         }
     }

@@ -1,7 +1,9 @@
 //! The events that a watched world records, for diagrams, feeds and logs.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 
+use super::contents::Contents;
 use super::message_kind::MessageKind;
 use super::network::{Address, Loss};
 use super::time::Time;
@@ -19,7 +21,7 @@ pub struct Event {
     pub what: What,
 }
 
-/// The kind of a recorded event, and its details.
+/// The kind of a recorded event, and its details. A `text` is for people, and its wording may change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[allow(
@@ -36,6 +38,8 @@ pub enum What {
         from: Address,
         to: Address,
         text: String,
+        #[cfg_attr(feature = "serde", serde(flatten))]
+        contents: Box<Contents>,
     },
     /// A message was lost. It has no number if it was lost as it was sent.
     Lost {
@@ -53,6 +57,8 @@ pub enum What {
         to: Address,
         sent: Time,
         text: String,
+        #[cfg_attr(feature = "serde", serde(flatten))]
+        contents: Box<Contents>,
     },
     /// A machine's disk write became durable.
     Durable { node: u64 },
@@ -90,6 +96,7 @@ pub enum What {
         node: u64,
         channel: &'static str,
         text: String,
+        details: Box<Details>,
     },
     /// A client's state changed. For an etcd client, `channel` is `queues`, `holds`, `leads`, `releases`, `loses`,
     /// `watched` or `relists`. For a cluster client it is `redirected`: the client must retry on another node, or
@@ -98,13 +105,83 @@ pub enum What {
         client: u64,
         channel: &'static str,
         text: String,
+        details: Box<Details>,
     },
     /// A client sent a request.
     Asked { client: u64, serial: u64, text: String },
-    /// A client's operation ended.
-    Answered { client: u64, serial: u64, text: String },
+    /// A client's operation ended. `fate` is `ok`, `refused` or `unknown`.
+    Answered {
+        client: u64,
+        serial: u64,
+        fate: &'static str,
+        text: String,
+    },
     /// An action was applied to the world.
     Acted { text: String },
     /// An invariant was violated.
     Violated { invariant: &'static str, text: String },
 }
+
+/// The facts of a `told` or a `learned` event. Those that the event does not have are left out when it is serialized.
+/// A sentinel's events have none: their text is the payload that Redis defines.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+#[non_exhaustive]
+pub struct Details {
+    /// The machine that it is about: the other side of a vote, a suspect, or the server that has replied.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub peer: Option<u64>,
+    /// The machine that has reported the failure of `peer`.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub informant: Option<u64>,
+    /// The machine that a redirect names.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub target: Option<u64>,
+    /// The client whose lease has ended.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub client: Option<u64>,
+    /// The term or epoch of an election, or the term that the leader has at `index`.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub term: Option<u64>,
+    /// The index of the entry at which two logs differ.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub index: Option<u64>,
+    /// The term of its own entry at `index`, if it has one.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub own_term: Option<u64>,
+    /// The code of a refusal, such as `log_behind` or `MOVED`.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub reason: Option<String>,
+    /// The number of votes, slots or writes.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub count: Option<u64>,
+    /// The number of replicas that have more of the data.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub rank: Option<u64>,
+    /// The time until a planned election.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub delay_ms: Option<u64>,
+    /// The slot that a redirect names.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub slot: Option<u64>,
+    /// The fencing token of a lock or an election.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub token: Option<i64>,
+    /// The revision that a watch has reached.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub revision: Option<i64>,
+    /// The worker number that a client has claimed.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub worker: Option<u64>,
+}
+
+/// Returns boxed [`Details`] with the given fields. Each value may be an `Option` or not.
+macro_rules! details {
+    ($($field:ident: $value:expr),* $(,)?) => {
+        alloc::boxed::Box::new($crate::base::event::Details {
+            $($field: $value.into(),)*
+            ..Default::default()
+        })
+    };
+}
+pub(crate) use details;

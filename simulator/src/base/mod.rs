@@ -3,6 +3,7 @@
 //! It imports no other folder, only the file `kinds.rs`.
 
 pub(crate) mod config;
+pub(crate) mod contents;
 pub(crate) mod error;
 pub(crate) mod event;
 pub(crate) mod hash;

@@ -16,9 +16,10 @@ use quorate::resp::{Bytes, Value};
 use super::administrator::commands::{Watch, deleted};
 use super::config::ClusterConfig;
 use super::migration::Migration;
+use super::reasons;
 use super::{Fact, serving};
 use crate::base::error::Error;
-use crate::base::event::What;
+use crate::base::event::{Details, What};
 use crate::base::hash::optional;
 use crate::base::network::{Address, ConnectionIds, GUESTS};
 use crate::base::random::Random;
@@ -631,7 +632,7 @@ impl Member {
                     ClusterState::Ok => ("ok", "serves"),
                     ClusterState::Fail => ("down", "does not serve"),
                 };
-                self.emit(channel, || name.to_string(), effects);
+                self.emit(channel, || (name.to_string(), Box::default()), effects);
             }
             Output::SlotsLost { slots } => {
                 let lost = redis.data().keys().filter(|key| slots.contains(key_slot(key)));
@@ -662,7 +663,6 @@ impl Member {
     }
 
     fn on_trace(&mut self, trace: &Trace, effects: &mut Effects) {
-        let node_label = |id: &NodeId| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
         if let Some(disk) = &mut self.worst_disk
             && matches!(
                 trace,
@@ -671,90 +671,45 @@ impl Member {
         {
             disk.aim_crash(3, effects);
         }
-        match trace {
-            Trace::Suspected { node, .. } => self.emit("pfail", || node_label(node), effects),
-            Trace::SuspicionCleared { node } | Trace::FailureCleared { node } => {
-                self.emit("well", || node_label(node), effects);
-            }
-            Trace::Failed { node, by, .. } => {
-                let by = by
-                    .as_ref()
-                    .map_or_else(String::new, |by| alloc::format!(" says {}", node_label(by)));
-                self.emit("fail", || node_label(node) + &by, effects);
-            }
-            Trace::ElectionScheduled { delay_ms, rank, .. } => {
-                self.emit("plans", || alloc::format!("in {delay_ms}ms, rank {rank}"), effects);
-            }
-            Trace::ElectionStarted { epoch, .. } => {
-                self.asked = *epoch;
-                self.emit("asks", || alloc::format!("epoch {epoch}"), effects);
-            }
-            Trace::VoteGranted { to, epoch } => {
-                self.voted = *epoch;
-                self.emit(
-                    "votes",
-                    || alloc::format!("{} in epoch {epoch}", node_label(to)),
-                    effects,
-                );
-                let (epoch, to) = (*epoch, machine(to).unwrap_or(0));
+        if let Some(channel) = reasons::channel(trace) {
+            self.emit(channel, || (reasons::text(trace), reasons::details_of(trace)), effects);
+        }
+        match *trace {
+            Trace::ElectionStarted { epoch, .. } => self.asked = epoch,
+            Trace::VoteGranted { ref to, epoch } => {
+                self.voted = epoch;
+                let to = machine(to).unwrap_or(0);
                 effects.facts.cluster.push(Fact::Voted { epoch, to });
             }
-            Trace::VoteRefused { to, reason } => {
-                self.emit(
-                    "refuses",
-                    || alloc::format!("{}: {}", node_label(to), reason.code()),
-                    effects,
-                );
+            Trace::ElectionWon { epoch, .. } => {
+                self.won = epoch;
+                effects.facts.cluster.push(Fact::Won { epoch });
             }
-            Trace::ElectionWon { epoch, votes } => {
-                self.won = *epoch;
-                self.emit("wins", || alloc::format!("epoch {epoch} by {votes} votes"), effects);
-                effects.facts.cluster.push(Fact::Won { epoch: *epoch });
+            Trace::ConfigEpochChanged { epoch, .. } if self.won != epoch => {
+                effects.facts.cluster.push(Fact::BumpedEpoch { epoch });
             }
-            Trace::ConfigEpochChanged { epoch, .. } => {
-                self.emit("epoch", || epoch.to_string(), effects);
-                if self.won != *epoch {
-                    effects.facts.cluster.push(Fact::BumpedEpoch { epoch: *epoch });
-                }
-            }
-            Trace::SlotsMoved { to, epoch, count } => {
-                self.emit(
-                    "slots",
-                    || alloc::format!("{count} to {} since {epoch}", node_label(to)),
-                    effects,
-                );
-            }
-            Trace::UpdateSent { to, about } => {
-                self.emit(
-                    "corrects",
-                    || alloc::format!("{} about {}", node_label(to), node_label(about)),
-                    effects,
-                );
-            }
-            Trace::ReplicaOf { node } => {
-                self.is_manual_failover = false;
-                self.emit("follows", || node_label(node), effects);
-            }
-            Trace::ManualFailoverStarted => {
-                self.is_manual_failover = true;
-                self.emit("takes over", || "as ordered".to_string(), effects);
-            }
-            Trace::ManualFailoverTimedOut => {
-                self.is_manual_failover = false;
-                self.emit("gives up", || "too late".to_string(), effects);
-            }
-            Trace::Migrated { to } => self.emit("migrates", || node_label(to), effects),
+            Trace::ManualFailoverStarted => self.is_manual_failover = true,
+            Trace::ReplicaOf { .. } | Trace::ManualFailoverTimedOut => self.is_manual_failover = false,
             _ => {}
         }
     }
 
-    fn emit(&mut self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
+    fn emit(
+        &mut self,
+        channel: &'static str,
+        describe: impl FnOnce() -> (String, Box<Details>),
+        effects: &mut Effects,
+    ) {
         *self.event_count.entry(channel).or_insert(0) += 1;
         let node = self.id;
-        effects.record(|| What::Told {
-            node,
-            channel,
-            text: text(),
+        effects.record(|| {
+            let (text, details) = describe();
+            What::Told {
+                node,
+                channel,
+                text,
+                details,
+            }
         });
     }
 

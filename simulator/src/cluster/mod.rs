@@ -12,6 +12,7 @@ mod key_ledger;
 mod member;
 mod migration;
 pub(crate) mod questions;
+mod reasons;
 mod scene;
 mod serving;
 pub(crate) mod storm;

@@ -1,10 +1,11 @@
 //! Sending, delivering and losing messages.
 
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 
 use super::Engine;
 use super::recorder::Recorder;
 use super::tasks::Task;
+use crate::base::contents::Contents;
 use crate::base::event::What;
 use crate::base::network::{Address, Flight, GUESTS, Loss};
 use crate::kinds::Payload;
@@ -13,11 +14,9 @@ use crate::scene::Context;
 impl Engine {
     pub(super) fn send(&mut self, from: Address, to: Address, payload: Payload, recorder: &mut Recorder) {
         let (kind, reported) = (payload.kind(), payload.is_reported());
-        let text = if recorder.is_recording() {
-            payload.to_string()
-        } else {
-            String::new()
-        };
+        let shown = recorder
+            .is_recording()
+            .then(|| (payload.to_string(), Contents::for_event(&payload)));
         let sent = self.network.send(&self.config, self.now, from, to, payload);
         if let Some(why) = sent.loss {
             let message = None;
@@ -34,16 +33,19 @@ impl Engine {
             self.report(reported, from, to, false);
         }
         for id in sent.flights.into_iter().flatten() {
-            self.record(
-                || What::Sent {
-                    message: id,
-                    kind,
-                    from,
-                    to,
-                    text: text.clone(),
-                },
-                recorder,
-            );
+            if let Some((text, contents)) = shown.clone() {
+                self.record(
+                    || What::Sent {
+                        message: id,
+                        kind,
+                        from,
+                        to,
+                        text,
+                        contents,
+                    },
+                    recorder,
+                );
+            }
             self.schedule_arrival(id);
         }
     }
@@ -106,6 +108,7 @@ impl Engine {
                 to,
                 sent,
                 text: payload.to_string(),
+                contents: Contents::for_event(&payload),
             },
             recorder,
         );

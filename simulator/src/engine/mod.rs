@@ -69,6 +69,7 @@ macro_rules! context {
 
 // Declared after `context!`, which they use.
 mod actions;
+mod contents;
 mod effects;
 #[cfg(feature = "all-kinds")]
 mod interruptions;

@@ -18,7 +18,7 @@ use super::keys::{Keys, send};
 use super::owner;
 use super::payload::{Body, Payload};
 use crate::base::config::Config;
-use crate::base::event::What;
+use crate::base::event::{What, details};
 use crate::base::network::{Address, GUESTS};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::raft::RaftMachine;
@@ -218,6 +218,7 @@ impl Member {
                         node,
                         channel: "lease ended",
                         text: format!("c{}", owner(id)),
+                        details: details!(client: owner(id)),
                     });
                     let revoke = LeaseRevokeRequest { id };
                     #[cfg(feature = "broken-rules")]

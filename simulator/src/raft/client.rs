@@ -12,7 +12,7 @@ use crate::scene::Context;
 use crate::scene::invariant::Found;
 use crate::scene::linearizable::History;
 use crate::scene::operation::{Fate, Op};
-use crate::scene::view::ClientView;
+use crate::scene::view::{Activity, ClientView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Client {
@@ -74,6 +74,8 @@ impl Client {
             target: self.target,
             attempts: self.pending.as_ref().map_or(0, |pending| pending.attempts),
             last,
+            process: "awake",
+            activity: Activity::Idle,
             doing: String::new(),
         })
     }

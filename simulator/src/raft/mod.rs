@@ -13,7 +13,7 @@ mod node;
 pub(crate) mod payload;
 pub(crate) mod questions;
 mod registers;
-mod store;
+pub(crate) mod store;
 pub(crate) mod storm;
 pub(crate) mod view;
 

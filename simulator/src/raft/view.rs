@@ -8,6 +8,7 @@ use quorate::raft::{ConfState, Entry, EntryKind, HardState, Status};
 
 use super::node::disk::Write;
 use super::{RaftMachine, Replicated, describe_entry, role_name};
+use crate::base::contents::EntryView;
 use crate::base::sorted::sorted;
 
 /// The state of a member of a Raft group. For a member that is down, it shows the contents of its disk.
@@ -54,20 +55,6 @@ pub struct RaftView {
     pub writes: Vec<WriteView>,
     /// The reason why the node is fenced and rejects all input, if it is.
     pub fenced: Option<String>,
-}
-
-/// An entry of a Raft log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize))]
-pub struct EntryView {
-    /// The entry's log index.
-    pub index: u64,
-    /// The term in which the entry was created.
-    pub term: u64,
-    /// The kind of entry: `normal` or `conf-change`.
-    pub kind: &'static str,
-    /// A description of the contents: `c1#2 x=1`, `+4 -1`, or `-` for an empty entry.
-    pub text: String,
 }
 
 /// A response to a candidate's vote request.
@@ -219,6 +206,13 @@ impl<S: Replicated> RaftMachine<S> {
 
 impl EntryView {
     pub(crate) fn of(entry: &Entry) -> Self {
+        let text = describe_entry(entry);
+        // A client's entry starts with its ID and serial number, as in `c1#2 x=1`.
+        let command = match text.split_once(' ') {
+            _ if entry.kind == EntryKind::Normal && entry.data.is_empty() => "",
+            Some((request, command)) if entry.kind == EntryKind::Normal && request.contains('#') => command,
+            _ => &text,
+        };
         Self {
             index: entry.index,
             term: entry.term,
@@ -226,7 +220,8 @@ impl EntryView {
                 EntryKind::Normal => "normal",
                 _ => "conf-change",
             },
-            text: describe_entry(entry),
+            command: command.into(),
+            text,
         }
     }
 }

@@ -12,7 +12,7 @@ use super::payload::{Body, Payload, READ, WRITE, kind_of};
 use super::workload::Workload;
 use super::{SERVER_PORT, host, node_at, send};
 use crate::base::config::Config;
-use crate::base::event::What;
+use crate::base::event::{What, details};
 use crate::base::network::{Address, ConnectionIds};
 use crate::base::time::{MILLISECOND, Time};
 use crate::scene::Context;
@@ -284,19 +284,22 @@ impl Client {
             return;
         };
         let name = super::text(error.split(|byte| *byte == b' ').next().unwrap_or_default());
+        let (slot, target) = match redirect {
+            // An empty host means the server that replied.
+            Redirect::Moved { slot, address } | Redirect::Ask { slot, address } => {
+                Some((u64::from(slot), node_at(&address.host).unwrap_or(server)))
+            }
+            _ => None,
+        }
+        .unzip();
         effects.record(|| What::Learned {
             client: self.workload.client(),
             channel: "redirected",
-            text: match redirect {
-                Redirect::Moved { slot, address } | Redirect::Ask { slot, address } => {
-                    // An empty host means the server that replied.
-                    format!(
-                        "{server}: {name} {slot} to {}",
-                        node_at(&address.host).unwrap_or(server)
-                    )
-                }
-                _ => format!("{server}: {name}"),
+            text: match slot.zip(target) {
+                Some((slot, target)) => format!("{server}: {name} {slot} to {target}"),
+                None => format!("{server}: {name}"),
             },
+            details: details!(peer: server, reason: name, slot: slot, target: target),
         });
     }
 }

@@ -197,7 +197,7 @@ impl fmt::Display for Payload {
             Body::Connect | Body::ConnectBus => "connect".to_string(),
             Body::Accept => "accept".to_string(),
             Body::Close => "close".to_string(),
-            Body::Stream(bytes) => stream(bytes),
+            Body::Stream(bytes) => alloc::format!("{} ({} bytes)", first_word(bytes), bytes.len()),
             Body::Bus(message, _) => on_bus(message),
             Body::Command(argv) => {
                 let words: Vec<_> = argv.iter().map(|word| String::from_utf8_lossy(word)).collect();
@@ -238,8 +238,8 @@ fn on_bus(message: &Message) -> String {
     text
 }
 
-/// Describes replication bytes by their first textual line and their length.
-fn stream(bytes: &[u8]) -> String {
+/// Returns the beginning of the first textual line in replication bytes.
+pub(crate) fn first_word(bytes: &[u8]) -> String {
     let printable = |byte: &&u8| (b' '..=b'~').contains(*byte);
     let words = bytes.split(|byte| b"\r\n".contains(byte));
     let words = words.filter(|word| {
@@ -247,6 +247,5 @@ fn stream(bytes: &[u8]) -> String {
             .is_some_and(|first| first.is_ascii_alphabetic() || *first == b'+')
     });
     let word = words.map(|word| word.iter().take_while(printable).take(24)).next();
-    let word: String = word.into_iter().flatten().map(|byte| char::from(*byte)).collect();
-    alloc::format!("{word} ({} bytes)", bytes.len())
+    word.into_iter().flatten().map(|byte| char::from(*byte)).collect()
 }

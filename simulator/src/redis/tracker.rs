@@ -8,7 +8,7 @@ use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::replication::{Ledger, ReplicationId, Risk, WriteStatus};
 
 use super::{Fact, Redis, Write, write_name};
-use crate::base::event::What;
+use crate::base::event::{What, details};
 use crate::base::sentence::Message;
 use crate::base::time::{MILLISECOND, Time};
 use crate::scene::effects::Effects;
@@ -263,6 +263,7 @@ impl WriteTracker {
                 node,
                 channel: "loses",
                 text: format!("{gone} write{}", if gone == 1 { "" } else { "s" }),
+                details: details!(count: gone as u64),
             });
         }
         new.into_iter().find_map(|write| {

@@ -14,7 +14,7 @@ use crate::base::time::Time;
 use crate::scene::Context;
 use crate::scene::effects::Effects;
 use crate::scene::operation::{Fate, Op, Operation};
-use crate::scene::view::ClientView;
+use crate::scene::view::{Activity, ClientView};
 
 /// The operation in progress.
 #[derive(Clone, Debug)]
@@ -177,6 +177,7 @@ impl Workload {
         effects.record(|| What::Answered {
             client,
             serial,
+            fate: fate.name(),
             text: format!("{} {fate}{value}", pending.op),
         });
         if let Some(operation) = history.get_mut(pending.history_index) {
@@ -196,6 +197,8 @@ impl Workload {
             target,
             attempts,
             last,
+            process: "awake",
+            activity: Activity::Idle,
             doing: String::new(),
         })
     }

@@ -106,14 +106,21 @@ pub enum Fate {
     Unknown,
 }
 
+impl Fate {
+    /// Returns `pending`, `ok`, `refused` or `unknown`.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Pending => "pending",
+            Self::Done(_) => "ok",
+            Self::Refused => "refused",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
 impl fmt::Display for Fate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Pending => f.write_str("pending"),
-            Self::Done(_) => f.write_str("ok"),
-            Self::Refused => f.write_str("refused"),
-            Self::Unknown => f.write_str("unknown"),
-        }
+        f.write_str(self.name())
     }
 }
 
@@ -154,6 +161,7 @@ impl Operation {
         What::Answered {
             client: *client,
             serial: *serial,
+            fate: fate.name(),
             text: alloc::format!("{op} {fate}{value}"),
         }
     }

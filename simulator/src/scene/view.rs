@@ -46,7 +46,65 @@ pub struct ClientView {
     pub attempts: u64,
     /// The client's last operation, with its outcome.
     pub last: Option<Operation>,
-    /// A description of any other activity, such as `holds 11`, `waits for the lock` or `told up to 17`. Empty for a
+    /// The state of its process: `awake`, `asleep` or `dead`.
+    pub process: &'static str,
+    /// What it does beside reading and writing. A client that sleeps still believes this.
+    pub activity: Activity,
+    /// A description of its process and its activity, such as `holds 11`, `waits for the lock` or `told up to 17`. Empty for a
     /// client that only reads and writes.
     pub doing: String,
+}
+
+/// What a simulated client of etcd does beside reading and writing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+#[cfg_attr(feature = "serde", serde(tag = "kind", rename_all = "snake_case"))]
+#[non_exhaustive]
+pub enum Activity {
+    /// Nothing.
+    Idle,
+    /// It waits for the lock.
+    Waits,
+    /// It stands for election.
+    Stands,
+    /// It holds the lock, or has won the election.
+    Holds {
+        /// Its fencing token.
+        token: i64,
+    },
+    /// It claims a worker number.
+    Claims,
+    /// It has a worker number, and makes IDs.
+    Worker {
+        /// That number.
+        worker: u64,
+    },
+    /// It watches keys.
+    Watches {
+        /// The revision of the last event that it has received.
+        revision: Option<i64>,
+    },
+    /// It is a proxy for the other clients.
+    Proxy {
+        /// The number of watches that it serves.
+        watches: usize,
+    },
+}
+
+impl core::fmt::Display for Activity {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        match self {
+            Self::Idle => Ok(()),
+            Self::Waits => f.write_str("waits for the lock"),
+            Self::Stands => f.write_str("stands for election"),
+            Self::Holds { token } => write!(f, "holds {token}"),
+            Self::Claims => f.write_str("claims a number"),
+            Self::Worker { worker } => write!(f, "worker {worker}"),
+            Self::Watches {
+                revision: Some(revision),
+            } => write!(f, "told up to {revision}"),
+            Self::Watches { revision: None } => f.write_str("watches"),
+            Self::Proxy { watches } => write!(f, "proxy for {watches} watches"),
+        }
+    }
 }

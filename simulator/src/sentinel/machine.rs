@@ -1,5 +1,6 @@
 //! A simulated sentinel process, with its connections and its disk.
 
+use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -579,6 +580,7 @@ impl SentinelMachine {
             node,
             channel: kind.name(),
             text: message,
+            details: Box::default(),
         });
         effects.facts.sentinel.push(Fact::Event { kind, group: master });
     }

@@ -4,7 +4,6 @@
 //! for guests. It may import `engine`, and what that may.
 
 mod checkpoint;
-pub(crate) mod contents;
 mod diagram;
 mod questions;
 mod raft;
@@ -19,6 +18,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::base::config::Config;
+use crate::base::contents::Contents;
 use crate::base::error::Error;
 use crate::base::event::Event;
 use crate::base::message_kind::MessageKind;
@@ -98,9 +98,11 @@ pub struct InFlight {
     pub arrives: Time,
     /// Whether the message is held back until it is released.
     pub held: bool,
-    /// The contents in a short notation, which is part of the world's hash and so never changes. A Raft request has its
-    /// term and then an entry's index and term, as in `t3 5/2`.
+    /// The contents in a short notation for people, such as `t3 5/2`.
     pub text: String,
+    /// The contents as typed fields.
+    #[cfg_attr(feature = "serde", serde(flatten))]
+    pub contents: Contents,
 }
 
 impl World {
@@ -541,6 +543,7 @@ impl World {
             arrives: flight.arrives,
             held: flight.held,
             text: flight.payload.to_string(),
+            contents: Contents::for_view(&flight.payload),
         });
         flights.collect()
     }

@@ -186,6 +186,7 @@ pub(crate) fn answer(world: &World, words: &[&str]) -> Option<String> {
         #[cfg(feature = "all-kinds")]
         ["port", node] => or_none(world.port_of(node_number(node)?)),
         ["paused", node] => yes_or_no(world.is_paused(node_number(node)?).ok()?),
+        ["setting", name] if world.kind().ignores_setting(name, None) => "none".into(),
         ["setting", name] => {
             let all = engine.config.all();
             all.into_iter().find(|(known, _)| known == name)?.1

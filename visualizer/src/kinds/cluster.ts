@@ -1,5 +1,5 @@
 /** Redis Cluster: who has which slots, how a key finds its node, and what a client still believes. */
-import type { Event, MachineView, MemberView, View } from "quorate/sim/slim";
+import type { Details, Event, MachineView, MemberView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
 import { ref } from "lit/directives/ref.js";
 import type { Run } from "../run.js";
@@ -42,19 +42,19 @@ const say = texts(
     reshard: "Give it 1,000 slots",
     fix: "Close open slots",
     told: {
-      pfail: (node: number, text: string) => `S${node} suspects S${text}`,
-      fail: (node: number, text: string) => `S${node} takes S${text.replace(" says ", " for failed, as it hears from S")}${text.includes("says") ? "" : " for failed"}`,
-      well: (node: number, text: string) => `S${node} hears S${text} again`,
-      plans: (node: number, text: string) => `S${node} will ask for votes ${text.replace(/, rank (\d+)/, (_, rank) => (rank === "0" ? "" : `, for ${rank} replicas have more of the data`))}`,
-      asks: (node: number, text: string) => `S${node} asks for votes, ${text}`,
-      votes: (node: number, text: string) => `S${node} votes for S${text}`,
-      refuses: (node: number, text: string) => `S${node} refuses S${text.replace(/: (\w+)/, (_, why: string) => ` its vote: ${REFUSALS[why]?.[0] ?? why}`)}`,
-      wins: (node: number, text: string) => `S${node} is elected: ${text}`,
-      migrates: (node: number, text: string) => `S${node} becomes a replica of S${text}, which has none`,
-    },
-    redirected: (client: number, from: string, why: string, slot: string, to: string) =>
-      `S${from} sends c${client} to S${to}${why === "ASK" ? `, this once: slot ${slot} is on its way there` : `: slot ${slot} is there`} (${why})`,
-    refused: (client: number, from: string, why: string) => `S${from} does not serve c${client}: ${why}`,
+      pfail: (node, { peer }) => `S${node} suspects S${peer}`,
+      fail: (node, { peer, informant }) => `S${node} takes S${peer} for failed${informant ? `, as it hears from S${informant}` : ""}`,
+      well: (node, { peer }) => `S${node} hears S${peer} again`,
+      plans: (node, { delayMs, rank }) => `S${node} will ask for votes in ${delayMs}ms${rank ? `, for ${rank} replicas have more of the data` : ""}`,
+      asks: (node, { term }) => `S${node} asks for votes, epoch ${term}`,
+      votes: (node, { peer, term }) => `S${node} votes for S${peer} in epoch ${term}`,
+      refuses: (node, { peer, reason = "" }) => `S${node} refuses S${peer} its vote: ${REFUSALS[reason]?.[0] ?? reason}`,
+      wins: (node, { term, count }) => `S${node} is elected: epoch ${term} by ${count} votes`,
+      migrates: (node, { peer }) => `S${node} becomes a replica of S${peer}, which has none`,
+    } as { readonly [channel: string]: (node: number, details: Details) => string },
+    redirected: (client: number, { peer, reason, slot, target }: Details) =>
+      `S${peer} sends c${client} to S${target}${reason === "ASK" ? `, this once: slot ${slot} is on its way there` : `: slot ${slot} is there`} (${reason})`,
+    refused: (client: number, { peer, reason }: Details) => `S${peer} does not serve c${client}: ${reason}`,
     promoted: (node: number) => `S${node} is a master now`,
     demoted: (node: number) => `S${node} is a replica now`,
     masters: "Masters",
@@ -96,18 +96,18 @@ const say = texts(
     reshard: "分给它 1000 个槽",
     fix: "收尾未完成的槽迁移",
     told: {
-      pfail: (node, text) => `S${node} 怀疑 S${text}`,
-      fail: (node, text) => `S${node} 判定 S${text.replace(" says ", " 已失效，消息来自 S")}${text.includes("says") ? "" : " 已失效"}`,
-      well: (node, text) => `S${node} 重新联系上 S${text}`,
-      plans: (node, text) => `S${node} 将在 ${text.replace(/^in (\S+), rank (\d+)/, (_, after, rank) => `${after} 后拉票${rank === "0" ? "" : `，因为有 ${rank} 个副本的数据比它新`}`)}`,
-      asks: (node, text) => `S${node} 请求投票（${text.replace("epoch", "纪元")}）`,
-      votes: (node, text) => `S${node} 投票给 S${text.replace(/ in epoch (\d+)/, "（纪元 $1）")}`,
-      refuses: (node, text) => `S${node} 拒绝投票给 S${text.replace(/: (\w+)/, (_, why: string) => `：${REFUSALS[why]?.[1] ?? why}`)}`,
-      wins: (node, text) => `S${node} 当选：${text.replace(/epoch (\d+) by (\d+) votes?/, "纪元 $1，得 $2 票")}`,
-      migrates: (node, text) => `S${node} 转为 S${text} 的副本，因为后者没有副本`,
+      pfail: (node, { peer }) => `S${node} 怀疑 S${peer}`,
+      fail: (node, { peer, informant }) => `S${node} 判定 S${peer} 已失效${informant ? `，消息来自 S${informant}` : ""}`,
+      well: (node, { peer }) => `S${node} 重新联系上 S${peer}`,
+      plans: (node, { delayMs, rank }) => `S${node} 将在 ${delayMs}ms 后拉票${rank ? `，因为有 ${rank} 个副本的数据比它新` : ""}`,
+      asks: (node, { term }) => `S${node} 请求投票（纪元 ${term}）`,
+      votes: (node, { peer, term }) => `S${node} 投票给 S${peer}（纪元 ${term}）`,
+      refuses: (node, { peer, reason = "" }) => `S${node} 拒绝投票给 S${peer}：${REFUSALS[reason]?.[1] ?? reason}`,
+      wins: (node, { term, count }) => `S${node} 当选：纪元 ${term}，得 ${count} 票`,
+      migrates: (node, { peer }) => `S${node} 转为 S${peer} 的副本，因为后者没有副本`,
     },
-    redirected: (client, from, why, slot, to) => `S${from} 让 c${client} ${why === "ASK" ? `这一次去问 S${to}：槽 ${slot} 正在迁往那里` : `去问 S${to}：槽 ${slot} 在那里`}（${why}）`,
-    refused: (client, from, why) => `S${from} 没有为 c${client} 执行命令：${why}`,
+    redirected: (client, { peer, reason, slot, target }) => `S${peer} 让 c${client} ${reason === "ASK" ? `这一次去问 S${target}：槽 ${slot} 正在迁往那里` : `去问 S${target}：槽 ${slot} 在那里`}（${reason}）`,
+    refused: (client, { peer, reason }) => `S${peer} 没有为 c${client} 执行命令：${reason}`,
     promoted: (node) => `S${node} 成为主节点`,
     demoted: (node) => `S${node} 成为副本`,
     masters: "主节点",
@@ -197,12 +197,8 @@ export const cluster: KindOfWorld = {
   tell(event: Event, language) {
     const t = say(language);
     if (event.what === "role") return event.role === "master" ? t.promoted(event.node) : event.role === "slave" ? t.demoted(event.node) : undefined;
-    if (event.what === "learned") {
-      // `3: MOVED 5798 to 1`, `3: TRYAGAIN`
-      const [, from, why, slot, to] = /^(\d+): (\w+)(?: (\d+) to (\d+))?/.exec(event.text)!;
-      return to ? t.redirected(event.client, from!, why!, slot!, to) : t.refused(event.client, from!, why!);
-    }
-    return event.what === "told" ? (t.told[event.channel as keyof typeof t.told]?.(event.node, event.text) ?? sentinel.tell(event, language)) : undefined;
+    if (event.what === "learned") return (event.details.target ? t.redirected : t.refused)(event.client, event.details);
+    return event.what === "told" ? (t.told[event.channel]?.(event.node, event.details) ?? sentinel.tell(event, language)) : undefined;
   },
   rank(event) {
     if (event.what === "told" && event.channel === "wins") return "turn";

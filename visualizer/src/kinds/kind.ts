@@ -115,7 +115,7 @@ export interface KindOfWorld {
    */
   readonly linger: number;
   figures(view: View, language: Language): Figure[];
-  look(message: Pick<InFlight, "kind" | "text">): MessageLook;
+  look(message: InFlight): MessageLook;
   /** Returns the protocol's own name for one of the engine's message kinds. */
   name(kind: string): string;
   /** Whether such messages are so many that diagrams leave them out. */
@@ -123,7 +123,7 @@ export interface KindOfWorld {
   /** An event in words, if it is worth telling. */
   tell(event: Event, language: Language): string | undefined;
   /** What a client does, as the engine says it, in the page's words; left out where clients only ask. */
-  doing?(text: string, language: Language): string;
+  doing?(client: ClientView, language: Language): string;
   /** On which channels a client learns that it holds something (`true`), and that it does not any more; left out where there is nothing to hold. */
   readonly holds?: { readonly [channel: string]: boolean };
   /** What is special about it, for the timeline. */

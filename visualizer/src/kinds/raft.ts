@@ -1,5 +1,5 @@
 /** A Raft group: roles, terms, votes, and logs with what keeps their entries from being committed. */
-import type { ClientView, Event, MachineView, View } from "quorate/sim/slim";
+import type { ClientView, Details, Event, InFlight, MachineView, View } from "quorate/sim/slim";
 import { type RaftNode as Node, type Tally, isMember } from "../quorum.js";
 import { drawLogs } from "../raft/logs.js";
 import { messageName } from "../raft/messages.js";
@@ -24,18 +24,18 @@ export const say = deferredTexts(
     committed: (node: number, index: number) => `S${node} advances commitIndex to ${index}`,
     snapshot: (node: number, index: number) => `S${node} has a snapshot up to ${index}`,
     configured: (node: number, text: string) => `S${node} knows other members: ${text}`,
-    // What a node says, and why: who it is, which node or entry it is about, and what else is known.
     told: {
-      votes: (node: number, who: string, rest: string) => `S${node} votes for S${who} ${rest}`,
-      "would vote": (node: number, who: string) => `S${node} would vote for S${who}`,
-      refuses: (node: number, who: string, why: string) => `S${node} refuses S${who} its vote: ${REFUSALS[why] ?? why}`,
-      ignores: (node: number, who: string) => `S${node} ignores S${who}, which asks for votes: it hears from its leader`,
-      rejects: (node: number, who: string, why: string) => `S${node} rejects AppendEntries from S${who}: the previous entry does not match (${why})`,
-      drops: (node: number, index: string, terms: string) => `S${node} drops its log from entry ${index} on: it has ${terms.replace(", not", " there, and the leader has term")}`,
+      votes: (node, { peer, term }) => `S${node} votes for S${peer} in term ${term}`,
+      "would vote": (node, { peer }) => `S${node} would vote for S${peer}`,
+      refuses: (node, { peer, reason = "" }) => `S${node} refuses S${peer} its vote: ${REFUSALS[reason] ?? reason}`,
+      ignores: (node, { peer }) => `S${node} ignores S${peer}, which asks for votes: it hears from its leader`,
+      rejects: (node, { peer, index, term, ownTerm }) =>
+        `S${node} rejects AppendEntries from S${peer}: the previous entry does not match (term ${term} at ${index}, has ${ownTerm ? `term ${ownTerm}` : "nothing"})`,
+      drops: (node, { index, term, ownTerm }) => `S${node} drops its log from entry ${index} on: it has term ${ownTerm} there, and the leader has term ${term}`,
       "steps down": (node: number) => `S${node} steps down: no majority responds`,
       "gives way": (node: number) => `S${node} steps down: its disk lacks entries that other voters have long stored`,
       "refuses members": (node: number) => `S${node} takes no new members yet: one change at a time`,
-    } as { readonly [channel: string]: (node: number, who: string, rest: string) => string },
+    } as { readonly [channel: string]: (node: number, details: Details) => string },
     elect: "Trigger election timeout",
     snapshotNow: "Take a snapshot",
     transfer: "Transfer leadership here",
@@ -206,13 +206,13 @@ export const raft: KindOfWorld = {
   invariants: raftInvariants,
 };
 
-export function raftLook({ kind, text }: { kind: string; text: string }): MessageLook {
+export function raftLook({ kind, raft }: InFlight): MessageLook {
   const isReply = kind.endsWith("Resp");
-  if (isReply) return { sign: "circle", filled: true, mark: / no|reject/.test(text) ? "-" : "+" };
+  if (isReply) return { sign: "circle", filled: true, mark: raft?.reject ? "-" : "+" };
   if (kind === "Vote") return { sign: "diamond", filled: true };
   if (kind === "PreVote") return { sign: "diamond", filled: false };
   if (kind === "Snap") return { sign: "hexagon", filled: true };
-  if (kind === "App") return { sign: "square", filled: text.includes("[") };
+  if (kind === "App") return { sign: "square", filled: Boolean(raft?.entries.length) };
   if (kind === "Heartbeat") return { sign: "square", filled: false };
   return { sign: "triangle", filled: kind === "Request" };
 }
@@ -229,11 +229,8 @@ export function tellRaft(event: Event, language: Parameters<typeof say>[0]): str
       return t.snapshot(event.node, event.index);
     case "configured":
       return t.configured(event.node, event.text);
-    case "told": {
-      // `3: log_behind`, `3 in term 2`, `7: term 1, not 2`
-      const [, who, rest] = /^(\d*):? ?(.*)$/.exec(event.text)!;
-      return t.told[event.channel]?.(event.node, who!, rest!);
-    }
+    case "told":
+      return t.told[event.channel]?.(event.node, event.details);
     default:
       return undefined;
   }

@@ -1,9 +1,10 @@
 /** etcd: one revision for every change of any key, watches that miss none, and a lock whose holder may be late. */
-import type { ClientView, Event, MachineView, StoreView, View } from "quorate/sim/slim";
+import type { ClientView, Details, Event, MachineView, StoreView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
 import { drawLogs } from "../raft/logs.js";
 import { messageName } from "../raft/messages.js";
 import { figure2Panel } from "../raft/panel.js";
+import { hasActivity } from "../stage/figures.js";
 import { texts } from "../texts.js";
 import type { Deed, Figure, KindOfWorld, Scene } from "./kind.js";
 import { leaderOf, raft, raftDeeds, raftFacts, raftFigures, raftInvariants, raftLegend, raftLook, tellRaft } from "./raft.js";
@@ -19,7 +20,7 @@ const say = texts(
     holder: "has the lock",
     waits: "waits",
     dead: "is dead, and its lease is running out",
-    roles: { dead: "dead", asleep: "asleep", told: "watches", watches: "watches", proxy: "proxy", waits: "waits", holds: "token", leads: "leads", worker: "worker" } as { readonly [doing: string]: string },
+    roles: { dead: "dead", asleep: "asleep", watches: "watches", proxy: "proxy", waits: "waits", holds: "token", worker: "worker" } as { readonly [state: string]: string },
     token: "token",
     free: "Nobody has the lock.",
     left: (seconds: number) => `${seconds} s left`,
@@ -30,17 +31,19 @@ const say = texts(
     watches: "Watches",
     // What clients learn, and what members say of leases.
     learned: {
-      queues: (who: string) => `${who} takes its place in the queue`,
-      holds: (who: string, token: string) => `${who} has the lock, with token ${token}`,
-      leads: (who: string, token: string) => `${who} is elected, with token ${token}`,
-      releases: (who: string) => `${who} gives it back`,
-      loses: (who: string, token: string) => `${who} finds its lease ended${token ? ", and with it the lock" : ""}`,
-      watched: (who: string, revision: string) => `${who} is told of revision ${revision}`,
-      relists: (who: string) => `${who} cannot go on from where it was, and reads all anew`,
-      numbered: (who: string, number: string) => `${who} is worker ${number}`,
-      "lease ended": (who: string, node: string) => `S${node} finds that the lease of ${who} ran out, and has it revoked`,
-    } as { readonly [channel: string]: (who: string, text: string) => string },
-    doing: (text: string) => text,
+      queues: (who) => `${who} takes its place in the queue`,
+      holds: (who, { token }) => `${who} has the lock, with token ${token}`,
+      leads: (who, { token }) => `${who} is elected, with token ${token}`,
+      releases: (who) => `${who} gives it back`,
+      loses: (who, { token }) => `${who} finds its lease ended${token ? ", and with it the lock" : ""}`,
+      watched: (who, { revision }) => `${who} is told of revision ${revision}`,
+      relists: (who) => `${who} cannot go on from where it was, and reads all anew`,
+      numbered: (who, { worker }) => `${who} is worker ${worker}`,
+      "lease ended": (who, { client }) => `${who} finds that the lease of c${client} ran out, and has it revoked`,
+    } as { readonly [channel: string]: (who: string, details: Details) => string },
+    activities: { idle: "", waits: "waits for the lock", stands: "stands for election", holds: "holds #", claims: "claims a number", worker: "worker #", watches: "watches", told: "told up to #", proxy: "proxy for # watches" },
+    process: { asleep: "asleep", dead: "dead" },
+    comma: ", ",
     revoke: "Revoke its lease",
     lockIt: "Queue for the lock",
     unlock: "Release the lock",
@@ -68,7 +71,7 @@ const say = texts(
     holder: "持有锁",
     waits: "等待中",
     dead: "已终止，等待租约到期",
-    roles: { dead: "已终止", asleep: "停顿", told: "监听", watches: "监听", proxy: "代理", waits: "等待", holds: "令牌", leads: "领导", worker: "编号" },
+    roles: { dead: "已终止", asleep: "停顿", watches: "监听", proxy: "代理", waits: "等待", holds: "令牌", worker: "编号" },
     token: "令牌",
     free: "没有人持有锁。",
     left: (seconds) => `剩余 ${seconds} 秒`,
@@ -79,16 +82,18 @@ const say = texts(
     watches: "正在服务的监听",
     learned: {
       queues: (who) => `${who} 排进队列`,
-      holds: (who, token) => `${who} 持有锁，令牌 ${token}`,
-      leads: (who, token) => `${who} 当选，令牌 ${token}`,
+      holds: (who, { token }) => `${who} 持有锁，令牌 ${token}`,
+      leads: (who, { token }) => `${who} 当选，令牌 ${token}`,
       releases: (who) => `${who} 释放了它`,
-      loses: (who, token) => `${who} 发现自己的租约已结束${token ? "，锁也随之失去" : ""}`,
-      watched: (who, revision) => `${who} 得知修订 ${revision}`,
+      loses: (who, { token }) => `${who} 发现自己的租约已结束${token ? "，锁也随之失去" : ""}`,
+      watched: (who, { revision }) => `${who} 得知修订 ${revision}`,
       relists: (who) => `${who} 无法从上次的位置继续，重新读取全部`,
-      numbered: (who, number) => `${who} 取得编号 ${number}`,
-      "lease ended": (who, node) => `S${node} 发现 ${who} 的租约到期，提议撤销它`,
+      numbered: (who, { worker }) => `${who} 取得编号 ${worker}`,
+      "lease ended": (who, { client }) => `${who} 发现 c${client} 的租约到期，提议撤销它`,
     },
-    doing: (text) => text.replace(/proxy for (\d+) watches/, "代理，承载 $1 个监听").replace("worker", "编号").replace("claims a number", "申请编号中").replace("asleep, holds", "停顿中，持有令牌").replace("asleep", "停顿中").replace("dead", "已死").replace("holds", "持有令牌").replace("waits for the lock", "等待锁").replace("stands for election", "参选中").replace("told up to", "已得知到修订").replace("watches", "监听中"),
+    activities: { idle: "", waits: "等待锁", stands: "参选中", holds: "持有令牌 #", claims: "申请编号中", worker: "编号 #", watches: "监听中", told: "已得知到修订 #", proxy: "代理，承载 # 个监听" },
+    process: { asleep: "停顿中", dead: "已死" },
+    comma: "，",
     revoke: "撤销它的租约",
     lockIt: "排队等锁",
     unlock: "释放锁",
@@ -125,20 +130,20 @@ export const revision: KindOfWorld = {
   slow: 60_000,
   linger: 0.35,
   figures(view, language): Figure[] {
-    const clients = view.clients.filter(({ doing }) => doing !== "");
+    const clients = view.clients.filter(hasActivity);
     return [
       ...raftFigures(view, language),
       ...clients.map((client): Figure => {
-        const token = /(?:holds|worker) (\d+)/.exec(client.doing)?.[1];
-        const isDead = client.doing === "dead";
+        const { process, activity } = client;
+        const number = heldNumber(client);
         return {
           id: `c${client.client}`,
           shape: "square",
           tone: null,
-          role: `${say(language).roles[client.doing.split(/\W/)[0]!] ?? ""} ${token ?? ""}`,
-          standing: token ? "leads" : "follows",
-          state: isDead ? "down" : client.doing.startsWith("asleep") ? "paused" : "up",
-          says: `c${client.client}: ${say(language).doing(client.doing)}`,
+          role: `${say(language).roles[process === "awake" ? activity.kind : process] ?? ""} ${number ?? ""}`,
+          standing: number === undefined ? "follows" : "leads",
+          state: process === "dead" ? "down" : process === "asleep" ? "paused" : "up",
+          says: `c${client.client}: ${describeClient(client, language)}`,
         };
       }),
     ];
@@ -148,13 +153,13 @@ export const revision: KindOfWorld = {
   isQuiet: ({ kind }) => QUIET.has(kind),
   tell(event: Event, language) {
     const { learned } = say(language);
-    if (event.what === "learned") return learned[event.channel]?.(`c${event.client}`, event.text);
-    if (event.what === "told" && learned[event.channel]) return learned[event.channel]!(event.text, String(event.node));
+    if (event.what === "learned") return learned[event.channel]?.(`c${event.client}`, event.details);
+    if (event.what === "told" && learned[event.channel]) return learned[event.channel]!(`S${event.node}`, event.details);
     // Entries that overtake each other are routine here.
     const isRoutine = event.what === "committed" || (event.what === "told" && event.channel === "rejects");
     return isRoutine ? undefined : tellRaft(event, language);
   },
-  doing: (text, language) => say(language).doing(text),
+  doing: describeClient,
   holds: { holds: true, leads: true, releases: false, loses: false },
   rank: raft.rank,
   deeds(who, view, language): Deed[] {
@@ -200,12 +205,12 @@ export const revision: KindOfWorld = {
   goals: (language) =>
     language === "en"
       ? [
-          { text: "Have two clients believe that they have the lock.", met: ({ view }) => view.clients.filter(({ doing }) => doing.includes("holds")).length > 1, why: "Whoever sleeps longer than its lease lasts does not know that it ended. That is why a lock needs a token that storage looks at." },
+          { text: "Have two clients believe that they have the lock.", met: ({ view }) => view.clients.filter(({ activity }) => activity.kind === "holds").length > 1, why: "Whoever sleeps longer than its lease lasts does not know that it ended. That is why a lock needs a token that storage looks at." },
           { text: "Have the late one write all the same.", met: ({ view }) => view.violations.some(({ invariant }) => invariant === "no-stale-writes"), why: "Only in a world whose writers do not ask whether they still have the lock: set that off, and put the holder to sleep." },
           { text: "Have a watcher miss a change.", why: "It goes on from the revision after the last that it was told. If that was forgotten, it is told so, and reads all anew." },
         ]
       : [
-          { text: "让两个客户端都认为自己持有锁。", met: ({ view }) => view.clients.filter(({ doing }) => doing.includes("holds")).length > 1, why: "停顿时间超过租约的客户端，不知道租约已经结束。所以锁需要一个令牌，由存储来检查。" },
+          { text: "让两个客户端都认为自己持有锁。", met: ({ view }) => view.clients.filter(({ activity }) => activity.kind === "holds").length > 1, why: "停顿时间超过租约的客户端，不知道租约已经结束。所以锁需要一个令牌，由存储来检查。" },
           { text: "让迟到的那个仍然写入成功。", met: ({ view }) => view.violations.some(({ invariant }) => invariant === "no-stale-writes"), why: "只有在写入者不检查自己是否仍持有锁的世界里才行：关掉那个设置，再让持有者停顿。" },
           { text: "让监听者错过一次改动。", why: "它从上次收到的修订的下一个继续。如果那里已被压缩，它会得到通知，然后重新读取全部。" },
         ],
@@ -246,18 +251,32 @@ export const revision: KindOfWorld = {
 /** A client that there always is. */
 const OPERATOR = 9;
 
-function clientDeeds({ client, doing }: ClientView, view: View, language: Parameters<typeof say>[0]): Deed[] {
+/** Returns the fencing token or the worker number that a client believes it has. */
+function heldNumber({ activity }: ClientView): number | undefined {
+  return activity.kind === "holds" ? activity.token : activity.kind === "worker" ? activity.worker : undefined;
+}
+
+/** Describes a client's process and activity. Of one that sleeps, only what it holds is named. */
+function describeClient(client: ClientView, language: Parameters<typeof say>[0]): string {
+  const t = say(language);
+  const { process, activity } = client;
+  const number = activity.kind === "watches" ? activity.revision : activity.kind === "proxy" ? activity.watches : heldNumber(client);
+  const text = t.activities[activity.kind === "watches" && number !== null ? "told" : activity.kind].replace("#", String(number));
+  return process === "awake" ? text : t.process[process] + (heldNumber(client) === undefined ? "" : t.comma + text);
+}
+
+function clientDeeds({ client, process, activity }: ClientView, view: View, language: Parameters<typeof say>[0]): Deed[] {
   const t = say(language);
   const id = `c${client}`;
   // An operator ends leases at any client; it had better be one that answers.
-  const operator = view.clients.find((other) => other.client !== client && !/^(dead|asleep)/.test(other.doing))?.client ?? OPERATOR;
+  const operator = view.clients.find((other) => other.client !== client && other.process === "awake")?.client ?? OPERATOR;
   const hasLease = storeOf(view)?.leases.some(({ owner }) => owner === client);
   const revoke = hasLease ? [{ label: t.revoke, action: `revoke c${operator} ${id}` }] : [];
-  if (doing === "dead") return [{ label: t.start, action: `start ${id}` }, ...revoke];
-  if (doing.startsWith("asleep")) return [{ label: t.wake, action: `wake ${id}` }, ...revoke];
+  if (process === "dead") return [{ label: t.start, action: `start ${id}` }, ...revoke];
+  if (process === "asleep") return [{ label: t.wake, action: `wake ${id}` }, ...revoke];
   const latest = storeOf(view)?.revision ?? 0;
   return [
-    doing.startsWith("holds") || doing.startsWith("waits") ? { label: t.unlock, action: `unlock ${id}` } : { label: t.lockIt, action: `lock ${id}` },
+    activity.kind === "holds" || activity.kind === "waits" ? { label: t.unlock, action: `unlock ${id}` } : { label: t.lockIt, action: `lock ${id}` },
     { label: t.sleep, action: `sleep ${id}` },
     { label: t.kill, action: `kill ${id}`, key: "k" },
     { label: t.txn, action: `txn ${id} a=${latest} b=${latest}` },
@@ -276,7 +295,7 @@ function drawLock({ run, view, language, choose }: Scene) {
     ${places.length
       ? html`<ol class="queue">${places.map(([client, token]) => {
           const lease = leases.find(({ owner }) => `c${owner}` === client);
-          return html`<li class=${client === holder ? "holder" : ""}><button class="plain" @click=${() => choose(client)}><b>${client}</b> ${client === holder ? t.holder : view.clients.some((one) => `c${one.client}` === client && one.doing === "dead") ? t.dead : t.waits}, ${t.token} ${token}</button>
+          return html`<li class=${client === holder ? "holder" : ""}><button class="plain" @click=${() => choose(client)}><b>${client}</b> ${client === holder ? t.holder : view.clients.some((one) => `c${one.client}` === client && one.process === "dead") ? t.dead : t.waits}, ${t.token} ${token}</button>
             ${lease ? html`<small>${t.left(lease.leftS)}</small>` : nothing}</li>`;
         })}</ol>`
       : html`<p>${t.free}</p>`}`;

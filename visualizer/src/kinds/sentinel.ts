@@ -52,7 +52,7 @@ const say = texts(
     promoted: (node: number) => `S${node} is the master now`,
     demoted: (node: number) => `S${node} is a replica now`,
     colon: ": ",
-    loses: (node: number, writes: string) => `S${node} loses ${writes} that had been acknowledged`,
+    loses: (node: number, writes: number) => `S${node} loses ${writes} write${writes === 1 ? "" : "s"} that had been acknowledged`,
     needed: (name: string, count: number) => `(${name}: ${count})`,
     replicas: "Replicas online",
     servers: "Servers",
@@ -107,7 +107,7 @@ const say = texts(
     promoted: (node) => `S${node} 成为主节点`,
     demoted: (node) => `S${node} 成为副本`,
     colon: "：",
-    loses: (node, writes) => `S${node} 丢失 ${parseInt(writes)} 次已确认的写入：再没有服务器拥有它们`,
+    loses: (node, writes) => `S${node} 丢失 ${writes} 次已确认的写入：再没有服务器拥有它们`,
     needed: (name, count) => `（${name}：${count}）`,
     replicas: "在线的副本",
     servers: "服务器",
@@ -196,9 +196,9 @@ export const sentinel: KindOfWorld = {
       })),
     ];
   },
-  look({ kind, text }): MessageLook {
-    if (kind === "Ask") return { sign: "diamond", filled: !text.endsWith("*") };
-    if (kind === "AskReply") return { sign: "circle", filled: true, mark: text.startsWith("[1") || !text.includes('"*"') ? "+" : "-" };
+  look({ kind, command, reply }): MessageLook {
+    if (kind === "Ask") return { sign: "diamond", filled: command?.at(-1) !== "*" };
+    if (kind === "AskReply") return { sign: "circle", filled: true, mark: reply?.[0] === "1" || reply?.[1] !== "*" ? "+" : "-" };
     if (kind === "Slaveof") return { sign: "hexagon", filled: true };
     return kind.endsWith("Reply") ? { sign: "circle", filled: true } : { sign: "triangle", filled: kind === "Write" };
   },
@@ -207,7 +207,7 @@ export const sentinel: KindOfWorld = {
   tell(event: Event, language) {
     const t = say(language);
     if (event.what === "role") return event.role === "master" ? t.promoted(event.node) : event.role === "slave" ? t.demoted(event.node) : undefined;
-    if (isLoss(event)) return t.loses(event.node, event.text);
+    if (isLoss(event)) return t.loses(event.node, event.details.count!);
     if (event.what === "told" && TOLD.has(event.channel)) return `S${event.node} ${event.channel} ${about(event.text)}${t.colon}${sentinelEvents(language)[event.channel] ?? ""}`;
     return undefined;
   },

@@ -11,6 +11,7 @@ import { type Language, texts } from "../texts.js";
 import { words } from "../words.js";
 import { type Flow, drawFlows } from "./flows.js";
 import { type Subject, idOf } from "./subject.js";
+import { writesOf } from "./topics.js";
 
 const say = texts(
   {
@@ -85,7 +86,7 @@ function serverOf(
   const votes = isRaft && named.has("votes") && machine.up && figure.standing === "asks" ? machine : undefined;
   const yes = votes && new Set([votes.node, ...votes.votes.flatMap(({ voter, granted }) => (granted ? voter : []))]);
   const notes = [yes && t.votes(yes.size), machine.up && known.has("opinions") && opinionOf(figure, machine, language)];
-  const entries = isRaft && known.has("logs") ? machine.log.filter(({ text }) => text.includes("=")) : undefined;
+  const entries = isRaft && known.has("logs") ? machine.log.filter(({ command }) => writesOf(command).length > 0) : undefined;
   return {
     ...figure,
     role: hasRole ? figure.role : t.server,
@@ -97,8 +98,8 @@ function serverOf(
     note: notes.filter(Boolean).join("\n"),
     ...(values &&
       known.has("values") && { value: values.map((pair) => pair.join("=")).join("\n") || (machine.up ? "–" : "") }),
-    cells: entries?.map(({ text, index }) => ({
-      text: text.split(" ").at(-1)!,
+    cells: entries?.map(({ command, index }) => ({
+      text: writesOf(command).at(-1)!,
       isFilled: isRaft && index <= machine.commit,
     })),
   };

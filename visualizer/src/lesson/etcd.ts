@@ -3,6 +3,8 @@ import { type TemplateResult, html, nothing } from "lit";
 import type { ClientView, KeyView } from "quorate/sim/slim";
 import type { Scene } from "../kinds/kind.js";
 import { revision, storeOf } from "../kinds/revision.js";
+import { idleClient } from "../run.js";
+import { hasActivity } from "../stage/figures.js";
 import { reaches } from "../stage/layout.js";
 import { texts } from "../texts.js";
 import type { Subject } from "./subject.js";
@@ -65,10 +67,10 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
   const store = storeOf(view);
   const isElection = run.ask("candidates").includes("@");
   const places = store?.keys.filter(({ owner }) => owner > 0).sort((a, b) => a.createRevision - b.createRevision) ?? [];
-  const count = Math.max(0, ...view.clients.flatMap(({ client, doing }) => (doing ? client : [])));
+  const count = Math.max(0, ...view.clients.flatMap((one) => (hasActivity(one) ? one.client : [])));
   const workers = Array.from(
     { length: count },
-    (_, index) => view.clients.find(({ client }) => client === index + 1) ?? { client: index + 1, doing: "" },
+    (_, index) => view.clients.find(({ client }) => client === index + 1) ?? idleClient(index + 1),
   );
   const hasQueue = run.ask("setting workers") === "0";
   const ttl = Math.max(
@@ -84,9 +86,10 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
     return html`<li class="${index === 0 && isKnown("holder") ? "holder" : ""} ${pointer(client)}"><h3>c${client}</h3><p>${(subject ? t.revision : t.token)(String(createRevision))}</p>
       ${left === undefined ? nothing : html`<small>${t.lease(left)}</small><div class="lease" style="width:${(100 * left) / ttl}%"></div>`}</li>`;
   };
-  const drawWorker = ({ client, doing }: Pick<ClientView, "client" | "doing">) => {
-    const token = isKnown("holder") ? /holds (\d+)/.exec(doing)?.[1] : undefined;
-    const fault = doing === "dead" ? t.dead : doing.startsWith("asleep") ? t.asleep : undefined;
+  const drawWorker = (worker: ClientView) => {
+    const { client, process, activity } = worker;
+    const token = isKnown("holder") && activity.kind === "holds" ? String(activity.token) : undefined;
+    const fault = process === "awake" ? undefined : t[process];
     const isRefused = subject !== undefined && run.ask(`txn c${client}`) === "no";
     const hasKey = places.some(({ createRevision }) => String(createRevision) === token);
     const hasPlace = places.some(({ owner }) => owner === client);
@@ -96,12 +99,12 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
         ? leads
         : holds
       : hasQueue
-        ? /waits|stands|holds/.test(doing)
+        ? ["waits", "stands", "holds"].includes(activity.kind)
           ? t.waits
           : t.idle
-        : revision.doing!(doing.replace(/^asleep,? ?/, ""), language);
+        : revision.doing!({ ...worker, process: "awake" }, language);
     return html`<li class="${hasKey ? "holder" : ""} ${fault ? "down" : ""} ${pointer(client)}" data-id="c${client}"><h3>c${client}</h3>
-      <p class="fault">${fault ?? (isRefused ? t.refused : nothing)}</p><p>${doing === "dead" || (isRefused && !hasPlace) ? nothing : belief}</p><small>${hasQueue ? (token && !subject ? t.token(token) : nothing) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
+      <p class="fault">${fault ?? (isRefused ? t.refused : nothing)}</p><p>${process === "dead" || (isRefused && !hasPlace) ? nothing : belief}</p><small>${hasQueue ? (token && !subject ? t.token(token) : nothing) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
   };
   const work = store?.keys.find(({ key }) => key === "work");
   return html`<h2>${subject ? t.cast : t.workers}</h2><ul class="boxes workers">${workers.map(drawWorker)}</ul>
@@ -113,7 +116,7 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
 export function drawWatchers({ run, view, language, details = [] }: Scene): TemplateResult {
   const t = say(language);
   const lines = Array.from({ length: 9 }, (_, index) => `c${index + 1}`).flatMap((id) => {
-    const isWatcher = /^(told|watches)/.test(view.clients.find(({ client }) => `c${client}` === id)?.doing ?? "");
+    const isWatcher = view.clients.find(({ client }) => `c${client}` === id)?.activity.kind === "watches";
     const result = run.ask(`txn ${id}`);
     const notes = isWatcher
       ? [

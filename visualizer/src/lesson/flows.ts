@@ -32,16 +32,17 @@ export function flowsOf(run: Run, { routes, since }: Subject, language: Language
   const messages = [
     ...view.flights.map((flight) => ({ ...flight, message: flight.id })),
     ...window.flatMap((event) => {
-      if (event.what === "lost" && event.message === null) return { ...event, text: undefined };
+      if (event.what === "lost" && event.message === null) return event;
       return event.what === "sent" || event.what === "delivered" ? event : [];
     }),
   ];
   const busy = new Set(view.clients.flatMap(({ client, busy }) => (busy ? `c${client}` : [])));
   const flows = new Map<string, Flow>();
   const carried = new Map<string, string[]>();
-  for (const { kind, text, from, to, message } of messages) {
+  for (const sent of messages) {
+    const { from, to, message } = sent;
     const [topic, name = "", entries = []] =
-      topicOf({ kind, text, isRoutine: busy.has(from) || busy.has(to) }, run.kind, language) ?? [];
+      topicOf({ ...sent, isRoutine: busy.has(from) || busy.has(to) }, run.kind, language) ?? [];
     const route = routes.find(
       (one) => one.topic === topic && [from, ""].includes(one.from) && [to, ""].includes(one.to),
     );

@@ -7,7 +7,8 @@ import type { Size } from "../look.js";
 import { type RaftNode, isMember } from "../quorum.js";
 import { indexOf } from "../run.js";
 import type { Session } from "../session.js";
-import { FATES, addressName, figuresOf } from "../stage/figures.js";
+import { FATES, addressName, figuresOf, hasActivity } from "../stage/figures.js";
+import { idleClient } from "../run.js";
 import { layOut, reaches } from "../stage/layout.js";
 import type { Picture } from "../stage/stage.js";
 import { type Language, texts } from "../texts.js";
@@ -61,7 +62,7 @@ export function pictureOf(session: Session, language: Language, size: Size): Pic
   const figures = figuresOf(session.kind, view, language).map((figure) => {
     const machine = view.machines.find(({ node }) => String(node) === figure.id);
     const client = view.clients.find(({ client }) => `c${client}` === figure.id);
-    if (!machine) return client?.doing ? figure : { ...figure, role: lastRequest(client) ?? say(language).client };
+    if (!machine) return client && hasActivity(client) ? figure : { ...figure, role: lastRequest(client) ?? say(language).client };
     const [own, notes] = describe(figure, machine, session, language);
     const delay = view.slow.find(({ address }) => address === figure.id);
     notes.push(
@@ -115,7 +116,7 @@ function shownPart({ run: { view }, kind, subject, chapter, tour, isPlaying }: S
       : [...new Map(flights.map((flight) => [`${flight.kind} ${flight.from} ${flight.to}`, flight])).values()],
     clients: [
       ...(hasClients ? view.clients : []),
-      ...named.map((client) => ({ client, busy: false, target: 0, attempts: 0, last: null, doing: "" })),
+      ...named.map(idleClient),
     ],
   };
 }

@@ -1,5 +1,5 @@
 /** Sorts the messages of all systems into the topics that a step can name, and labels them in plain words. */
-import type { Kind } from "quorate/sim/slim";
+import type { Contents, Kind } from "quorate/sim/slim";
 import { type Language, texts } from "../texts.js";
 
 const say = texts(
@@ -50,10 +50,9 @@ const say = texts(
 );
 type Words = ReturnType<typeof say>;
 
-export interface Message {
+/** A message that was lost as it was sent has no contents. */
+export interface Message extends Contents {
   readonly kind: string;
-  /** Undefined for a message that was lost as it was sent. */
-  readonly text: string | undefined;
   /** Whether it is from a client that works on its own, with made-up keys and values. */
   readonly isRoutine: boolean;
 }
@@ -90,46 +89,43 @@ export function topicOf(message: Message, world: Kind, language: Language): Topi
   return (isRaft ? ofRaft : ofRedis)(message, say(language));
 }
 
-function ofRaft({ kind, text }: Message, t: Words): Topic | undefined {
-  const command = /[^ ]+[=?][^ \]]*(?=\]?$)/.exec(text ?? "")?.[0];
+function ofRaft({ kind, raft, op = "", reply, error }: Message, t: Words): Topic | undefined {
   switch (kind) {
     case "Vote":
       return ["VoteRequest", t.voteRequest];
     case "VoteResp":
-      return ["Vote", text?.endsWith("no") ? t.no : t.vote];
+      return ["Vote", raft?.reject ? t.no : t.vote];
     case "App":
-      if (text && !text.includes("[")) return ["Commit", t.committed];
-      return ["Copy", t.copy, text?.match(/[^ ]+=[^ \]]*/g) ?? []];
+      if (raft?.entries.length === 0) return ["Commit", t.committed];
+      return ["Copy", t.copy, raft?.entries.flatMap(({ command }) => writesOf(command)) ?? []];
     case "AppResp":
-      return ["Stored", text?.includes("reject") ? t.no : t.stored];
+      return ["Stored", raft?.reject ? t.no : t.stored];
     case "Heartbeat":
       return ["Heartbeat", t.heartbeat];
     case "Request":
-      return command?.endsWith("?")
-        ? ["Read", `${t.read} ${command.slice(0, -1)}`]
-        : ["Write", `${t.write} ${command ?? ""}`];
+      return op.endsWith("?") ? ["Read", `${t.read} ${op.slice(0, -1)}`] : ["Write", `${t.write} ${op}`];
     case "Reply":
-      return ["Reply", (text ?? "").replace(/^#\d+ /, "").replace(/^ok$/, "OK")];
+      return ["Reply", reply ? (reply[0] === undefined ? "OK" : `ok ${reply[0]}`) : (error ?? "")];
     default:
       return undefined;
   }
 }
 
-function ofRedis({ kind, text = "", isRoutine }: Message, t: Words): Topic | undefined {
-  const [command, key, value] = text.split(" ");
-  const server = `S${/10\.0\.0\.(\d+)/.exec(text)?.[1]}`;
+function ofRedis(message: Message, t: Words): Topic | undefined {
+  const { kind, command = [], reply = [], streamed, failed, isRoutine } = message;
+  const [name = "", key = "", value = ""] = command;
   switch (kind) {
     case "Write":
       return ["Write", isRoutine ? t.writes : `${t.write} ${key}=${value}`];
     case "Read":
       return isRoutine ? undefined : ["Read", `${t.read} ${key}`];
     case "ReadReply":
-      return isRoutine ? undefined : ["Reply", replyOf(text, server) || t.nothing];
+      return isRoutine ? undefined : ["Reply", replyOf(message) || t.nothing];
     case "WriteReply":
-      return ["Reply", isRoutine && /^\d+$/.test(text) ? "OK" : replyOf(text, server)];
+      return ["Reply", isRoutine && reply.length > 0 ? "OK" : replyOf(message)];
     case "Stream":
-      if (command === "REPLCONF") return ["Report", t.ack];
-      return command === "PING" ? undefined : ["Copy", t.copy];
+      if (streamed === "REPLCONF") return ["Report", t.ack];
+      return streamed === "PING" ? undefined : ["Copy", t.copy];
     case "Connect":
       return ["Connect", t.noAnswer];
     case "Ping":
@@ -139,30 +135,40 @@ function ofRedis({ kind, text = "", isRoutine }: Message, t: Words): Topic | und
     case "Message":
       return ["Hello", t.hello];
     case "Ask":
-      return text.endsWith("*") ? ["Question", t.isDown] : ["VoteRequest", t.voteRequest];
+      return command.at(-1) === "*" ? ["Question", t.isDown] : ["VoteRequest", t.voteRequest];
     case "AskReply":
-      return text.includes('"*"') ? ["Answer", text.startsWith("[1") ? t.down : t.no] : ["Vote", t.vote];
+      return reply[1] === "*" ? ["Answer", reply[0] === "1" ? t.down : t.no] : ["Vote", t.vote];
     case "VoteRequest":
       return ["VoteRequest", t.voteRequest];
     case "Vote":
       return ["Vote", t.vote];
     case "Slaveof":
-      return /^(SLAVEOF|REPLICAOF) /i.test(text)
-        ? ["Order", /no one/i.test(text) ? t.promote : t.follow(server)]
+      return /^(SLAVEOF|REPLICAOF)$/i.test(name)
+        ? ["Order", /^no$/i.test(key) ? t.promote : t.follow(serverAt(key))]
         : undefined;
     case "Where":
-      return /GET-MASTER/.test(text) ? ["Where", t.where] : undefined;
+      return /^GET-MASTER/i.test(key) ? ["Where", t.where] : undefined;
     case "WhereReply":
-      return /^\["[\d.]+", "\d+"\]$/.test(text) ? ["Where", server] : undefined;
+      return reply.length === 2 && /^[\d.]+$/.test(reply[0]!) ? ["Where", serverAt(reply[0]!)] : undefined;
     case "Fail":
-      return ["Fail", t.failed(`S${command}`)];
+      return ["Fail", t.failed(`S${failed ?? "?"}`)];
     default:
       return undefined;
   }
 }
 
 /** Returns a value, or an error's code. A redirect keeps its server. */
-function replyOf(text: string, server: string): string {
-  const code = /^!"(\w+)/.exec(text)?.[1];
-  return code === "MOVED" || code === "ASK" ? `${code} → ${server}` : (code ?? text.replaceAll('"', ""));
+function replyOf({ reply = [], error }: Message): string {
+  const [code, , address = ""] = error?.split(" ") ?? [];
+  return code === "MOVED" || code === "ASK" ? `${code} → ${serverAt(address)}` : (code ?? reply.join(", "));
+}
+
+/** Returns the name of the machine at `10.0.0.N`, with or without a port. */
+function serverAt(address: string): string {
+  return `S${/^10\.0\.0\.(\d+)/.exec(address)?.[1] ?? "?"}`;
+}
+
+/** Returns the writes in an entry's command, as a script has them: `x=1`. */
+export function writesOf(command: string): string[] {
+  return command.split(/,? /).filter((word) => word.includes("="));
 }

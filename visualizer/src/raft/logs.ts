@@ -77,10 +77,10 @@ function drawEntry(node: RaftNode, index: number, isDense: boolean, t: Words): T
   const [isCommitted, isUnsaved] = [index <= node.commit, index > node.durable];
   const command =
     entry.kind === "conf-change"
-      ? entry.text.replace(/\d+/g, "S$&").replaceAll("-", "−").replaceAll("~", `${t.learner} `)
-      : entry.text.replace(/^c\d+#\d+ /, "");
+      ? entry.command.replace(/\d+/g, "S$&").replaceAll("-", "−").replaceAll("~", `${t.learner} `)
+      : entry.command;
   return html`<td class="entry tone-${entry.term % 7} ${isCommitted ? "committed" : ""} ${isUnsaved ? "unsaved" : ""}" title="${t.inTerm(entry.term)}: ${entry.text} ${isUnsaved ? t.unsaved : ""}">
-    ${isDense || command === "-" ? html`<span>${isDense ? entry.term : t.empty}</span>` : html`<b>${command}</b>`}<span>${isDense ? "" : t.inTerm(entry.term)}${isCommitted ? " ✓" : ""}</span>
+    ${isDense || command === "" ? html`<span>${isDense ? entry.term : t.empty}</span>` : html`<b>${command}</b>`}<span>${isDense ? "" : t.inTerm(entry.term)}${isCommitted ? " ✓" : ""}</span>
   </td>`;
 }
 

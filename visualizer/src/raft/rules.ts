@@ -66,9 +66,7 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
   const id = String(after.node);
   const message = step.find((event) => event.what === "delivered" && event.to === id && !before.paused) as
     (Event & { what: "delivered" }) | undefined;
-  // A message's notation is fixed: see `InFlight.text`. A request has its term, and then an entry's index and term.
-  const [term = 0, index = 0, logTerm = 0] =
-    message && /^t\d/.test(message.text) ? message.text.match(/\d+/g)!.map(Number) : [];
+  const { term = 0, index = 0, logTerm = 0 } = message?.raft ?? {};
   const kind = message?.kind;
   const told = (channel: string) =>
     step.some((event) => event.what === "told" && event.node === after.node && event.channel === channel);
@@ -103,7 +101,7 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
     rules.set("append", `log[${added.index}${after.last > added.index ? `…${after.last}` : ""}]`);
   }
   if (added && wasLeader && isLeader)
-    rules.set("command", `log[${added.index}] = ${added.text.replace(/^c\d+#\d+ /, "")}`);
+    rules.set("command", `log[${added.index}] = ${added.command || "-"}`);
   if (step.some((event) => event.what === "sent" && event.from === id && event.kind === "Heartbeat"))
     rules.set("heartbeat", `currentTerm ${after.term}`);
   const [was, is] = [before, after].map(({ progress }) => progress.find(({ peer }) => String(peer) === message?.from));

@@ -85,7 +85,7 @@ function* lingering({ events, linger, view, kind }: StageState): Generator<InFli
     const place = `${event.from} ${event.to} ${involvesGuest(event) ? Math.floor((10 * event.sent) / linger) : event.kind + Math.floor((2 * event.sent) / linger)}`;
     if (shown.has(place)) continue;
     shown.add(place);
-    yield { id: event.message, kind: event.kind, from: event.from, to: event.to, sent: event.sent, arrives: event.at, held: false, text: event.text };
+    yield { ...event, id: event.message, arrives: event.at, held: false };
   }
 }
 

@@ -1,5 +1,5 @@
 /** Who is on the stage: the kind's machines, and clients. */
-import type { View } from "quorate/sim/slim";
+import type { ClientView, View } from "quorate/sim/slim";
 import type { Figure, KindOfWorld } from "../kinds/kind.js";
 import { GUESTS } from "../run.js";
 import type { Language } from "../texts.js";
@@ -42,4 +42,9 @@ export function figuresOf(kind: KindOfWorld, view: View, language: Language): Fi
   });
   const isCutOff = (id: string) => isClient(id) && view.machines.every(({ node }) => view.cuts.some(({ from, to }) => from === id && to === String(node)));
   return [...known, ...clients].map((figure) => (isCutOff(figure.id) ? { ...figure, note: words(language).cutOff } : figure));
+}
+
+/** Returns whether a client does more than read and write, or its process is not running. */
+export function hasActivity({ process, activity }: ClientView): boolean {
+  return process !== "awake" || activity.kind !== "idle";
 }

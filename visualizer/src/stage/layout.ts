@@ -47,7 +47,7 @@ export function islandsOf(view: View): string[][] {
 
 /** Returns the id of the figure that a client talks to. With a proxy, only that talks to a member. */
 export function targetOf({ clients }: View, { client, target }: ClientView): string {
-  const proxy = clients.find(({ doing }) => doing.startsWith("proxy"));
+  const proxy = clients.find(({ activity }) => activity.kind === "proxy");
   return proxy && proxy.client !== client ? `c${proxy.client}` : String(target);
 }
 
@@ -130,7 +130,7 @@ function arrange(figures: readonly Figure[], view: View, { width, height }: Size
   const islandOf = (machine: string | undefined) => division.islands.find(({ ids }) => ids.some((id) => id === machine));
   const closest = machines.reduce((least, { id }, at) => Math.min(least, ...machines.slice(0, at).map((other) => distance(points.get(id)!, points.get(other.id)!))), APART);
   const scale = Math.max(closest / APART, 0.25);
-  for (const { client, target, busy } of view.clients.some(({ doing }) => doing.startsWith("proxy")) ? [] : view.clients) {
+  for (const { client, target, busy } of view.clients.some(({ activity }) => activity.kind === "proxy") ? [] : view.clients) {
     const [id, machine] = [`c${client}`, String(target)];
     // A cluster's busy clients turn to another master with each key, and would never come to rest.
     if (!points.has(id) || isBetween(id) || !points.has(machine) || !reaches(view, id, machine) || (busy && view.kind === "cluster")) continue;

@@ -15,7 +15,7 @@ export const layout = css`
   .said { flex-basis: 100%; font-weight: 650; white-space: normal; overflow-wrap: anywhere; }
   .file { position: relative; }
   .logs-file { margin-inline-start: auto; border-color: var(--accent); color: var(--accent); }
-  .old-rules { margin: 6px 16px 0; }
+  .earlier { margin: 6px 16px 0; }
   .wrong, .broken { margin: 10px 16px 0; padding: 8px 12px; border: 1px solid var(--bad); border-radius: 8px; }
   .wrong { color: var(--bad); }
   .loading { margin: auto; color: var(--faint); }

@@ -172,6 +172,11 @@ InFlight = TypedDict(
         "raft": NotRequired["RaftMessageView"],
         "command": NotRequired[list[str]],
         "epoch": NotRequired[int],
+        "failed": NotRequired[int],
+        "streamed": NotRequired[str],
+        "op": NotRequired[str],
+        "reply": NotRequired[list[str]],
+        "error": NotRequired[str],
     },
 )
 InFlight.__doc__ = """A message in flight. Actions refer to it by its `id`, as in ``"drop #17"``.
@@ -209,6 +214,56 @@ class Operation(TypedDict):  # {@core quorate_simulator::Operation}
     """The operation's result, if the client received one."""
 
 
+class Details(TypedDict, total=False):  # {@core quorate_simulator::Details}
+    """."""
+
+    peer: int  # {@core}
+    """."""
+    informant: int  # {@core}
+    """."""
+    target: int  # {@core}
+    """."""
+    client: int  # {@core}
+    """."""
+    term: int  # {@core}
+    """."""
+    index: int  # {@core}
+    """."""
+    own_term: int  # {@core}
+    """."""
+    reason: str  # {@core}
+    """."""
+    count: int  # {@core}
+    """."""
+    rank: int  # {@core}
+    """."""
+    delay_ms: int  # {@core}
+    """."""
+    slot: int  # {@core}
+    """."""
+    token: int  # {@core}
+    """."""
+    revision: int  # {@core}
+    """."""
+    worker: int  # {@core}
+    """."""
+
+
+class Activity(TypedDict):
+    """What a simulated client of etcd does beside reading and writing. `kind` determines the other field."""
+
+    kind: Literal["idle", "waits", "stands", "holds", "claims", "worker", "watches", "proxy"]
+    """It waits for the lock, stands for election, holds either, claims or has a worker number, watches, or is a proxy."""
+    token: NotRequired[int]
+    """The fencing token, for ``holds``."""
+    worker: NotRequired[int]
+    """The worker number, for ``worker``."""
+    revision: NotRequired[int | None]
+    """The revision of the last event that it has received, for ``watches``."""
+    watches: NotRequired[int]
+    """The number of watches that it serves, for ``proxy``."""
+
+
 class ClientView(TypedDict):  # {@core quorate_simulator::ClientView}
     """The state of a simulated client."""
 
@@ -222,6 +277,10 @@ class ClientView(TypedDict):  # {@core quorate_simulator::ClientView}
     """The number of attempts for the pending operation, or 0 if there is none."""
     last: Operation | None  # {@core}
     """The client's last operation, with its outcome."""
+    process: Literal["awake", "asleep", "dead"]  # {@core}
+    """."""
+    activity: Activity  # {@core}
+    """."""
     doing: str  # {@core}
     """A description of any other activity, such as `holds 11`, `waits for the lock` or `told up to 17`. Empty for a
     client that only reads and writes.
@@ -254,6 +313,8 @@ class EntryView(TypedDict):  # {@core quorate_simulator::EntryView}
     """The kind of entry: `normal` or `conf-change`."""
     text: str  # {@core}
     """A description of the contents: `c1#2 x=1`, `+4 -1`, or `-` for an empty entry."""
+    command: str  # {@core}
+    """."""
 
 
 class RaftMessageView(TypedDict):  # {@core quorate_simulator::RaftMessageView}
@@ -623,6 +684,16 @@ Event = TypedDict(
         "client": NotRequired[int],
         "serial": NotRequired[int],
         "invariant": NotRequired[str],
+        "fate": NotRequired[str],
+        "details": NotRequired["Details"],
+        "raft": NotRequired["RaftMessageView"],
+        "command": NotRequired[list[str]],
+        "epoch": NotRequired[int],
+        "failed": NotRequired[int],
+        "streamed": NotRequired[str],
+        "op": NotRequired[str],
+        "reply": NotRequired[list[str]],
+        "error": NotRequired[str],
     },
 )
 Event.__doc__ = """An event of a run. `what` is its type, which determines the other fields that it has.

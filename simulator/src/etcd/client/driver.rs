@@ -1,5 +1,6 @@
 //! The driver of a client's machines: it sends their calls and watches to members, and runs their timers.
 
+use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -7,6 +8,7 @@ use quorate::revision::client::{self, CallFailure, Output};
 use quorate::revision::{Error, ErrorClass, Event, Request, Response, WatchCreateRequest};
 
 use super::{Client, LeaseSource, MAX_RECENT_REVISIONS, State};
+use crate::base::event::details;
 use crate::base::network::Address;
 use crate::base::time::{MILLISECOND, SECOND, Time};
 #[cfg(feature = "broken-rules")]
@@ -438,7 +440,7 @@ impl Client {
             },
             Output::Relisting { .. } => {
                 self.relists += 1;
-                self.emit("relists", String::new, effects);
+                self.emit("relists", Box::default, effects);
             }
             Output::Changed {
                 revision,
@@ -490,7 +492,7 @@ impl Client {
             self.recent_revisions.remove(0);
         }
         self.recent_revisions.push(revision);
-        self.emit("watched", || revision.to_string(), effects);
+        self.emit("watched", || details!(revision: revision), effects);
         let fact = Fact::Notified {
             revision,
             events,

@@ -27,7 +27,7 @@ use super::config::RevisionConfig;
 use super::payload::Payload;
 use super::{ELECTION, Fact, LOCK, WORK, lease, text};
 use crate::base::config::Config;
-use crate::base::event::What;
+use crate::base::event::{Details, What, details};
 use crate::base::network::{Address, ConnectionIds};
 use crate::base::random::Random;
 use crate::base::time::{MILLISECOND, SECOND, Time};
@@ -36,7 +36,7 @@ use crate::scene::effects::Effects;
 use crate::scene::invariant::Found;
 use crate::scene::linearizable::History;
 use crate::scene::operation::{Fate, Op};
-use crate::scene::view::ClientView;
+use crate::scene::view::{Activity, ClientView};
 
 /// The number of recently received revisions that a client keeps for questions.
 const MAX_RECENT_REVISIONS: usize = 64;
@@ -262,6 +262,12 @@ impl Client {
                 .map_or(self.target, |relay| u64::from(relay.proxy.member()) + 1),
             attempts: self.pending.as_ref().map_or(0, |pending| pending.attempts),
             last,
+            process: match self.state {
+                State::Awake => "awake",
+                State::Asleep(_) => "asleep",
+                State::Dead => "dead",
+            },
+            activity: self.activity(),
             doing,
         })
     }
@@ -279,26 +285,31 @@ impl Client {
         }
     }
 
-    fn doing(&self) -> String {
-        match (&self.state, &self.relay, self.number()) {
-            (State::Awake, Some(relay), _) => return format!("proxy for {} watches", relay.watches.len()),
-            (State::Awake, _, Some(number)) => return format!("worker {number}"),
-            (State::Asleep(_), _, Some(number)) => return format!("asleep, worker {number}"),
-            (State::Awake, ..) if self.makes_ids => return "claims a number".to_string(),
-            _ => {}
-        }
-        match (&self.state, self.token, &self.goal) {
-            (State::Dead, ..) => "dead".to_string(),
-            (State::Asleep(_), Some(token), _) => format!("asleep, holds {token}"),
-            (State::Asleep(_), ..) => "asleep".to_string(),
-            (_, Some(token), _) => format!("holds {token}"),
-            (_, _, Goal::Lock) => "waits for the lock".to_string(),
-            (_, _, Goal::Lead(_)) => "stands for election".to_string(),
-            _ => match self.recent_revisions.last() {
-                Some(revision) => format!("told up to {revision}"),
-                None if self.watches => "watches".to_string(),
-                None => String::new(),
+    fn activity(&self) -> Activity {
+        let revision = self.recent_revisions.last().copied();
+        match (&self.relay, self.number(), self.token, &self.goal) {
+            _ if matches!(self.state, State::Dead) => Activity::Idle,
+            (Some(relay), ..) => Activity::Proxy {
+                watches: relay.watches.len(),
             },
+            (_, Some(number), ..) => Activity::Worker { worker: number.into() },
+            _ if self.makes_ids => Activity::Claims,
+            (_, _, Some(token), _) => Activity::Holds { token },
+            (.., Goal::Lock) => Activity::Waits,
+            (.., Goal::Lead(_)) => Activity::Stands,
+            _ if self.watches || revision.is_some() => Activity::Watches { revision },
+            _ => Activity::Idle,
+        }
+    }
+
+    fn doing(&self) -> String {
+        match (&self.state, self.activity()) {
+            (State::Awake, activity) => activity.to_string(),
+            (State::Asleep(_), activity @ (Activity::Worker { .. } | Activity::Holds { .. })) => {
+                format!("asleep, {activity}")
+            }
+            (State::Asleep(_), _) => "asleep".to_string(),
+            (State::Dead, _) => "dead".to_string(),
         }
     }
 
@@ -437,7 +448,7 @@ impl Client {
 
     fn release(&mut self, effects: &mut Effects) {
         if let Some(token) = self.token {
-            self.emit("releases", || token.to_string(), effects);
+            self.emit("releases", || details!(token: token), effects);
         }
         self.token = None;
         self.next_work = None;
@@ -615,13 +626,19 @@ impl Client {
         session.map(Session::lease)
     }
 
-    /// Emits a client event.
-    fn emit(&self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
+    /// Emits a client event. Its text is the one number among its details, if there is one.
+    fn emit(&self, channel: &'static str, details: impl FnOnce() -> Box<Details>, effects: &mut Effects) {
         let client = self.id;
-        effects.record(|| What::Learned {
-            client,
-            channel,
-            text: text(),
+        effects.record(|| {
+            let details = details();
+            let number = details.token.or(details.revision).map(|number| number.to_string());
+            let text = number.or_else(|| details.worker.map(|worker| worker.to_string()));
+            What::Learned {
+                client,
+                channel,
+                text: text.unwrap_or_default(),
+                details,
+            }
         });
     }
 
@@ -650,7 +667,7 @@ impl Client {
             // The driver does not probe the watch, so the machine must.
             machine.set_patience_ms(WATCH_TIMEOUT / MILLISECOND);
         }
-        self.emit("queues", String::new, effects);
+        self.emit("queues", Box::default, effects);
         self.set(Part::Queue, machine);
     }
 
@@ -689,7 +706,7 @@ impl Client {
 
     fn on_acquired(&mut self, token: i64, context: Context<'_>, effects: &mut Effects) {
         let channel = if self.goal == Goal::Lock { "holds" } else { "leads" };
-        self.emit(channel, || token.to_string(), effects);
+        self.emit(channel, || details!(token: token), effects);
         self.token = Some(token);
         effects.facts.revision.push(Fact::Held { token });
         if self.goal == Goal::Lock {
@@ -741,8 +758,7 @@ impl Client {
     /// Drops the session and everything that depends on it.
     fn lose_session(&mut self, context: Context<'_>, effects: &mut Effects) {
         if self.parts.contains_key(&Part::Session) || self.settings.own_session {
-            let token = self.token.map_or_else(String::new, |token| token.to_string());
-            self.emit("loses", || token, effects);
+            self.emit("loses", || details!(token: self.token), effects);
         }
         self.token = None;
         self.next_work = None;

@@ -1,11 +1,10 @@
 //! A client that claims a worker number and generates Snowflake IDs.
 
-use alloc::string::ToString;
-
 use quorate::revision::client::{self, Output, SessionConfig, SnowflakeConfig, Worker};
 
 use super::Client;
 use super::driver::Part;
+use crate::base::event::details;
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::etcd::{Fact, lease};
 use crate::scene::Context;
@@ -66,7 +65,9 @@ impl Client {
 
     pub(super) fn on_worker_output(&mut self, output: &Output, effects: &mut Effects) {
         match (output, self.number()) {
-            (Output::Held { .. }, Some(number)) => self.emit("numbered", || number.to_string(), effects),
+            (Output::Held { .. }, Some(number)) => {
+                self.emit("numbered", || details!(worker: u64::from(number)), effects)
+            }
             _ => _ = self.parts.remove(&Part::Worker),
         }
     }

@@ -1,11 +1,12 @@
 //! Turns the core's traces into events that explain a node's decisions.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 
 use quorate::raft::{MessageKind, Trace};
 
-use crate::base::event::What;
+use crate::base::event::{Details, What, details};
 use crate::scene::effects::Effects;
 
 /// Records an event for a trace, if it is of a kind that helps to understand a run.
@@ -26,6 +27,7 @@ pub(super) fn explain(node: u64, trace: &Trace, effects: &mut Effects) {
         node,
         channel,
         text: text(trace),
+        details: details_of(trace),
     });
 }
 
@@ -49,5 +51,23 @@ fn text(trace: &Trace) -> String {
             term,
         } => format!("{index}: term {existing_term}, not {term}"),
         _ => String::new(),
+    }
+}
+
+fn details_of(trace: &Trace) -> Box<Details> {
+    match *trace {
+        Trace::VoteCast { to, term, .. } => details!(peer: to, term: term),
+        Trace::VoteRefused { to, reason, .. } => details!(peer: to, reason: String::from(reason.code())),
+        Trace::VoteIgnoredInLease { from, .. } => details!(peer: from),
+        Trace::AppendRejected { from, ours, theirs } => {
+            let own_term = (ours.term != 0).then_some(ours.term);
+            details!(peer: from, index: theirs.index, term: theirs.term, own_term: own_term)
+        }
+        Trace::ConflictFound {
+            index,
+            existing_term,
+            term,
+        } => details!(index: index, term: term, own_term: existing_term),
+        _ => Box::default(),
     }
 }

@@ -185,7 +185,8 @@ impl Script {
     }
 
     fn is_setting(&self, name: &str, value: &str) -> bool {
-        self.config.kind().ignores_setting(name, value) || self.config.all().iter().any(|(known, _)| *known == name)
+        self.config.kind().ignores_setting(name, Some(value))
+            || self.config.all().iter().any(|(known, _)| *known == name)
     }
 
     /// Parses the first line, which names the kind of world.

@@ -5,7 +5,7 @@
 //! or used up its head start. The first to pass is used. While that is a fallback, gRPC is still probed, and takes over
 //! as soon as it passes.
 
-use super::{HEAD_START_MS, Members, NO_RESPONSE};
+use super::{HEAD_START_MS, Members, ProbeError};
 
 /// The failed probes in a row after which the gateway is tried at an endpoint that has spoken gRPC.
 const GRPC_CREDIT: u8 = 8;
@@ -41,9 +41,12 @@ impl Members {
         let member = &self.all[grpc];
         // The error before a probe that is still open may date from an outage of the whole server.
         let is_outdated = member.probe.is_some() && member.probed_at < self.all[self.current].probed_at;
-        let cause = self.cause(grpc).filter(|cause| *cause != NO_RESPONSE && !is_outdated)?;
-        // The gateway has answered, so the address is right.
-        Some(cause.strip_suffix(member.route.hint()).unwrap_or(cause))
+        match member.last_error.as_ref()? {
+            ProbeError::NoResponse => None,
+            _ if is_outdated => None,
+            // The gateway has answered, so the address needs no advice.
+            error => Some(error.cause()),
+        }
     }
 
     /// Lets a member's fallback be probed from `at` on, unless gRPC has credit. Returns whether it did.
@@ -72,7 +75,7 @@ impl Members {
                 member.route.grpc_credit = GRPC_CREDIT;
             } else {
                 member.retry_at = u64::MAX;
-                member.last_error.clear();
+                member.last_error = None;
             }
         }
     }

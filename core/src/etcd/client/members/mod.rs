@@ -57,6 +57,23 @@ pub(super) struct Members {
     recheck: Recheck,
 }
 
+#[derive(Clone, Debug)]
+enum ProbeError {
+    NoResponse,
+    Failed(String),
+    /// The connection broke before any member had answered, so the address or the scheme may be wrong.
+    BrokeAtStart(String),
+}
+
+impl ProbeError {
+    fn cause(&self) -> &str {
+        match self {
+            Self::NoResponse => NO_RESPONSE,
+            Self::Failed(cause) | Self::BrokeAtStart(cause) => cause,
+        }
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 struct Member {
     route: Route,
@@ -68,8 +85,8 @@ struct Member {
     retry_at: u64,
     /// The number of probes that timed out since the last prompt response.
     timeouts: u32,
-    /// The error of the last probe; empty if it succeeded.
-    last_error: String,
+    /// The error of the last probe, unless it succeeded.
+    last_error: Option<ProbeError>,
     /// Whether the last probe of this search failed in a way that a retry cannot fix.
     is_rejected: bool,
     /// The number of requests in flight that count toward the limit.
@@ -243,12 +260,13 @@ impl Members {
         members.filter(move |index| Some(*index) != skipped)
     }
 
-    /// Returns the error of a member's last probe, unless that succeeded and no other is in flight.
-    fn cause(&self, member: usize) -> Option<&str> {
+    /// Returns the error of a member's last probe and any advice, unless that succeeded and no other is in flight.
+    fn cause(&self, member: usize) -> Option<(&str, &'static str)> {
         let member = self.all.get(member)?;
-        match &*member.last_error {
-            "" => member.probe.map(|_| NO_RESPONSE),
-            cause => Some(cause),
+        match &member.last_error {
+            None => member.probe.map(|_| (NO_RESPONSE, "")),
+            Some(ProbeError::BrokeAtStart(cause)) => Some((cause, member.route.hint())),
+            Some(error) => Some((error.cause(), "")),
         }
     }
 
@@ -362,10 +380,12 @@ impl ClusterClient {
             let fallback = index + self.members.count;
             let cause = match (self.members.cause(index)?, self.members.cause(fallback)) {
                 (_, None) if fallback == self.members.current => return None,
-                (grpc, Some(json)) if !json.starts_with(grpc) => &format!("over gRPC, {grpc}; over JSON, {json}"),
-                (first, json) => json.unwrap_or(first),
+                ((grpc, grpc_hint), Some((json, hint))) if json != grpc => {
+                    format!("over gRPC, {grpc}{grpc_hint}; over JSON, {json}{hint}")
+                }
+                (_, Some((cause, hint))) | ((cause, hint), None) => format!("{cause}{hint}"),
             };
-            Some(self.describe(index, cause))
+            Some(self.describe(index, &cause))
         });
         causes.collect::<Vec<_>>().join("; ")
     }

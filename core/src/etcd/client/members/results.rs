@@ -1,9 +1,8 @@
 //! Acts on the result of a probe: it takes the member, or goes on to the next.
 
 use alloc::format;
-use alloc::string::String;
 
-use super::{NO_RESPONSE, PROBE_TIMEOUT_MS, shows_health};
+use super::{PROBE_TIMEOUT_MS, ProbeError, shows_health};
 use crate::etcd::api;
 use crate::etcd::api::{ErrorClass, NO_HANDLER};
 use crate::etcd::client::{ClusterClient, Error, Incoming, Log};
@@ -22,7 +21,7 @@ impl ClusterClient {
             if let Some(stream) = member.probe.take_if(|_| deadline <= Some(self.now)) {
                 member.timeouts = member.timeouts.saturating_add(1);
                 self.abort_stream(stream);
-                self.probe_failed(index, NO_RESPONSE.into(), false);
+                self.probe_failed(index, ProbeError::NoResponse, false);
             }
         }
     }
@@ -54,7 +53,7 @@ impl ClusterClient {
                 }
                 let is_rejected = error.class() == ErrorClass::Final && !api::retry::may_have_run(error);
                 self.members.has_spoken_grpc |= is_grpc && !is_rejected;
-                self.probe_failed(index, message.clone(), is_rejected);
+                self.probe_failed(index, ProbeError::Failed(message.clone()), is_rejected);
             }
             Incoming::Status { message: mut cause, .. }
             | Incoming::Invalid(mut cause)
@@ -65,16 +64,16 @@ impl ClusterClient {
                 let needs_grpc = self.members.has_spoken_grpc || cause.contains(COMMON_NAME);
                 let grpc = &self.members.all[index % self.members.count];
                 let is_final = !grpc.route.is_automatic() || (grpc.failures >= FINAL_FAILURES && !needs_grpc);
-                self.probe_failed(index, cause, is_final);
+                self.probe_failed(index, ProbeError::Failed(cause), is_final);
             }
-            Incoming::Rejected(cause) => self.probe_failed(index, cause, true),
-            Incoming::Exhausted(cause) | Incoming::NotSent(cause) => self.probe_failed(index, cause, false),
-            Incoming::Lost(mut cause) => {
-                if !self.members.has_answered {
-                    cause += self.members.route(index).hint();
-                }
-                self.probe_failed(index, cause, false);
+            Incoming::Rejected(cause) => self.probe_failed(index, ProbeError::Failed(cause), true),
+            Incoming::Exhausted(cause) | Incoming::NotSent(cause) => {
+                self.probe_failed(index, ProbeError::Failed(cause), false)
             }
+            Incoming::Lost(cause) if self.members.has_answered => {
+                self.probe_failed(index, ProbeError::Failed(cause), false)
+            }
+            Incoming::Lost(cause) => self.probe_failed(index, ProbeError::BrokeAtStart(cause), false),
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
                 self.probe_succeeded(index);
                 if index == self.members.current {
@@ -85,7 +84,7 @@ impl ClusterClient {
     }
 
     fn probe_succeeded(&mut self, index: usize) {
-        self.members.all[index].last_error.clear();
+        self.members.all[index].last_error = None;
         let grpc = self.members.grpc_of(index).map(|grpc| self.members.route(grpc));
         let is_superseded = grpc.is_some_and(|grpc| grpc.grpc_credit > 0);
         if (self.members.is_searching() && !is_superseded) || self.members.is_upgrade(index) {
@@ -119,7 +118,7 @@ impl ClusterClient {
         }
     }
 
-    fn probe_failed(&mut self, index: usize, cause: String, mut is_rejected: bool) {
+    fn probe_failed(&mut self, index: usize, error: ProbeError, mut is_rejected: bool) {
         if self.members.spend_credit(index, self.now) {
             // The fallback's probe decides.
             is_rejected = self.members.all[index].is_rejected;
@@ -127,7 +126,7 @@ impl ClusterClient {
         let retry_at = self.short_backoff_until(self.members.all[index].failures);
         self.members.set_retry(index, retry_at, self.now);
         let member = &mut self.members.all[index];
-        member.last_error = cause;
+        member.last_error = Some(error);
         member.failures = member.failures.saturating_add(1);
         // A fallback's failure does not count against a member whose gRPC may only be slow.
         let first = index % self.members.count;
