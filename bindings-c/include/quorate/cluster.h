@@ -58,8 +58,6 @@
  * Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
  *     quorate_cluster_operation_config_init - Writes the default settings to `config`.
  *     quorate_cluster_operation_new - Starts an operation.
- *     quorate_cluster_operation_new_allowing - Starts an operation like quorate_cluster_operation_new, with two more
- *         settings.
  *     quorate_cluster_operation_received - Call this with the bytes that a connection has received.
  *     quorate_cluster_operation_closed - Call this when a connection is lost or could not be opened.
  *     quorate_cluster_operation_tick - Runs the timers.
@@ -77,27 +75,6 @@
  *     quorate_cluster_plan_parts - Lists the parts of a plan.
  *     quorate_cluster_plan_merge - Merges the replies to a plan's parts by the command's response policy, and writes
  *         the result to `reply`.
- *
- * Administration plans: creating, resharding, rebalancing and repairing a cluster.
- *     quorate_cluster_steps_next - Writes the next step of a plan to `step`.
- *     quorate_cluster_steps_with_databases - Adapts the remaining steps to the cluster's number of databases.
- *     quorate_cluster_steps_with_owner_checks - Adds two ownership checks to each slot move, between its keys and the
- *         target's claim.
- *     quorate_cluster_steps_databases - Returns the number of databases in which the latest step moves keys.
- *     quorate_cluster_create - Plans a cluster with `replicas` replicas per primary, as `redis-cli --cluster create`
- *         does.
- *     quorate_cluster_create_meeting_at - Plans a cluster like quorate_cluster_create, with an explicit address for
- *         `CLUSTER MEET`.
- *     quorate_cluster_reshard - Can lose keys if the cluster changes while the steps run.
- *     quorate_cluster_move_slot - Can lose keys if the cluster changes while the steps run.
- *     quorate_cluster_rebalance - Can lose keys if the cluster changes while the steps run.
- *     quorate_cluster_migrate - Deprecated: use quorate_cluster_operation_new, which also waits through failures.
- *     quorate_cluster_migration_over - Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the
- *         `len` bytes at `reply`.
- *     quorate_cluster_fix - **Can lose the keys of a primary that is down.** Plans a repair as
- *         `quorate_cluster_try_fix` does without maps, but cannot refuse one.
- *     quorate_cluster_fix_with_databases - Can lose keys if the cluster changes while the steps run.
- *     quorate_cluster_try_fix - Can lose keys if the cluster changes while the steps run.
  *
  * Sharded pub/sub subscriptions that follow their slots.
  *     quorate_cluster_subscriptions_new - Creates a tracker with no subscriptions and an empty slot map.
@@ -207,9 +184,6 @@
  *
  * Lifecycle functions of quorate_cluster_plan.
  *     quorate_cluster_plan_free - Frees `handle`, which invalidates every view that it returned.
- *
- * Lifecycle functions of quorate_cluster_steps.
- *     quorate_cluster_steps_free - Frees `handle`, which invalidates every view that it returned.
  *
  * Lifecycle functions of quorate_cluster_subscriptions.
  *     quorate_cluster_subscriptions_free - Frees `handle`, which invalidates every view that it returned.
@@ -492,57 +466,6 @@ typedef enum quorate_cluster_operation_kind {
      */
     QUORATE_CLUSTER_OPERATION_FAILED = 6,
 } quorate_cluster_operation_kind;
-
-/**
- * The kind of a plan's step, which selects the fields of quorate_cluster_step that apply.
- */
-typedef enum quorate_cluster_step_kind {
-    /**
-     * A step of a newer core that this header does not list. Stop the plan, because later steps depend on it.
-     */
-    QUORATE_CLUSTER_STEP_UNLISTED = 0,
-    /**
-     * Send the command `wire` to `node`. The reply must not be an error.
-     *
-     * One error is harmless: `Please use SETSLOT only with ...` in reply to `SETSLOT ... NODE id`, if the node is now
-     * a replica of that same `id`. It gave away its last slot. From any other replica the error means a failover, and
-     * continuing deletes keys.
-     */
-    QUORATE_CLUSTER_STEP_COMMAND = 1,
-    /**
-     * Move all keys of a slot in database 0. Send the source `CLUSTER GETKEYSINSLOT slot 10`, then `MIGRATE` with
-     * those keys, and repeat until none are left.
-     *
-     * `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients
-     * see: send the source `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send the source `ASKING`
-     * and `DEL key`.
-     *
-     * The step's `slot` moves from the source `node` to the target `to`.
-     */
-    QUORATE_CLUSTER_STEP_MIGRATE_KEYS = 2,
-    /**
-     * Wait until all of the step's `nodes` report the same owner for every slot.
-     */
-    QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT = 3,
-    /**
-     * Wait until each of these primaries knows the config epochs of the others, and no two epochs are equal (the
-     * seventh field of `CLUSTER NODES`). This takes at most about half of `cluster-node-timeout`. The primaries are
-     * the step's `nodes`. Without this wait, a node may lose a slot that it has just been given, and its keys.
-     */
-    QUORATE_CLUSTER_STEP_AWAIT_EPOCHS = 4,
-    /**
-     * Move all keys of `slot` from `node` to `to` in every database, starting at 0. quorate_cluster_steps_databases
-     * returns their number. `SELECT` each database on a connection to `node`, then proceed as in
-     * QUORATE_CLUSTER_STEP_MIGRATE_KEYS, passing the database number to `MIGRATE`. Only plans for several databases
-     * have this step.
-     */
-    QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES = 5,
-    /**
-     * Poll `node` with the command `wire` until quorate_cluster_migration_over reports success for the reply. Only
-     * quorate_cluster_migrate produces this step.
-     */
-    QUORATE_CLUSTER_STEP_AWAIT_MIGRATION = 6,
-} quorate_cluster_step_kind;
 
 /**
  * The kind of an output of sharded subscriptions.
@@ -1014,17 +937,6 @@ typedef struct quorate_cluster_read_router quorate_cluster_read_router;
  * A rejected input changes nothing. Inputs are copied.
  */
 typedef struct quorate_cluster_router quorate_cluster_router;
-
-/**
- * The steps of an administration plan, modelled on `redis-cli --cluster`. Run them in order, and wait for each to
- * complete before starting the next. Plans come from quorate_cluster_create, quorate_cluster_reshard,
- * quorate_cluster_rebalance, quorate_cluster_move_slot, quorate_cluster_migrate and quorate_cluster_fix.
- *
- *     quorate_cluster_reshard(map, 100, id, NULL, 0, &steps, NULL, 0);
- *     while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK) puts(step.text);
- *     quorate_cluster_steps_free(steps);
- */
-typedef struct quorate_cluster_steps quorate_cluster_steps;
 
 /**
  * Keeps each sharded pub/sub subscription on the node that serves its channel's slot. It does no IO: pass in each
@@ -1584,6 +1496,15 @@ typedef struct quorate_cluster_operation_config {
      * Whether to use atomic slot migration where all nodes have it. Default true.
      */
     uint8_t atomic;
+    /**
+     * Whether to move a key that may block its nodes for longer than the node timeout, which can cause a failover.
+     * Default false.
+     */
+    uint8_t allow_large_keys;
+    /**
+     * Whether a receiver may evict keys to make room for its new slots, after a warning. Default false.
+     */
+    uint8_t allow_eviction;
 } quorate_cluster_operation_config;
 
 /**
@@ -1716,61 +1637,6 @@ typedef struct quorate_cluster_part {
      */
     int32_t slot;
 } quorate_cluster_part;
-
-/**
- * One step of a plan. Its views are valid until the next call of quorate_cluster_steps_next, or until the steps are
- * freed.
- */
-typedef struct quorate_cluster_step {
-    /**
-     * The kind of step, which selects the fields that apply.
-     */
-    enum quorate_cluster_step_kind kind;
-    /**
-     * The node to send the command to, or the source of the keys.
-     */
-    struct quorate_cluster_address node;
-    /**
-     * The target node, which receives the keys.
-     */
-    struct quorate_cluster_address to;
-    /**
-     * The RESP-encoded command to send.
-     */
-    struct quorate_bytes wire;
-    /**
-     * The nodes to wait for.
-     */
-    const struct quorate_cluster_address *nodes;
-    /**
-     * The number of elements in `nodes`.
-     */
-    size_t node_count;
-    /**
-     * A NUL-terminated description of the step, such as "10.0.0.1:6379 CLUSTER SETSLOT 5 STABLE".
-     */
-    const char *text;
-    /**
-     * The hash slot whose keys move.
-     */
-    uint16_t slot;
-} quorate_cluster_step;
-
-/**
- * One primary's report of its own slots, as input for a repair.
- */
-typedef struct quorate_cluster_node_slots {
-    /**
-     * The map parsed from this primary's `CLUSTER NODES`.
-     */
-    const struct quorate_cluster_map *map;
-    /**
-     * The primary's key count for each of the QUORATE_CLUSTER_SLOTS slots (`CLUSTER COUNTKEYSINSLOT`, summed over all
-     * databases). Counts matter only for slots that are unowned, open or doubly owned, and for keys on a node that
-     * does not own their slot.
-     */
-    const uint64_t *keys;
-} quorate_cluster_node_slots;
 
 /**
  * An action that the caller must carry out for sharded subscriptions, or a notification. Its views are valid until the
@@ -2405,20 +2271,6 @@ enum quorate_status quorate_cluster_operation_new(const struct quorate_cluster_o
                                                   size_t cap);
 
 /**
- * Starts an operation like quorate_cluster_operation_new, with two more settings. With `large_keys`, it moves a key
- * that may block its nodes for longer than the node timeout. With `eviction`, which the other function sets, a
- * receiver may evict keys to make room.
- */
-enum quorate_status quorate_cluster_operation_new_allowing(const struct quorate_cluster_operation_config *config,
-                                                           const struct quorate_cluster_goal *goal,
-                                                           uint8_t large_keys,
-                                                           uint8_t eviction,
-                                                           uint64_t now,
-                                                           struct quorate_cluster_operation **operation,
-                                                           char *error,
-                                                           size_t cap);
-
-/**
  * Call this with the bytes that a connection has received. Input for a closed connection is ignored.
  */
 enum quorate_status quorate_cluster_operation_received(struct quorate_cluster_operation *operation,
@@ -2534,227 +2386,6 @@ enum quorate_status quorate_cluster_plan_merge(struct quorate_cluster_plan *plan
                                                struct quorate_resp_reply *reply,
                                                char *error,
                                                size_t cap);
-
-/* ---- Administration plans: creating, resharding, rebalancing and repairing a cluster. ---- */
-
-/**
- * Writes the next step of a plan to `step`. Its views are valid until the next call, or until the steps are freed.
- *
- * Returns QUORATE_END, and leaves `step` unchanged, after the last step.
- */
-enum quorate_status quorate_cluster_steps_next(struct quorate_cluster_steps *steps,
-                                               struct quorate_cluster_step *step);
-
-/**
- * Adapts the remaining steps to the cluster's number of databases. `databases` is the value of
- * `CONFIG GET cluster-databases`, or 1 if there is no such setting. Call this before the first
- * quorate_cluster_steps_next.
- *
- * Without it, a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless
- * `databases` is 1, the old owner gets `SETSLOT NODE` first, so the two nodes redirect clients to each other until the
- * next step. For a repair, use quorate_cluster_fix_with_databases.
- */
-enum quorate_status quorate_cluster_steps_with_databases(struct quorate_cluster_steps *steps,
-                                                         uint32_t databases);
-
-/**
- * Adds two ownership checks to each slot move, between its keys and the target's claim. They are a
- * QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes, and a command that fails unless the source still owns the slot.
- * Without them, a failover of the source during the plan can delete the slot's keys.
- *
- * Call this on the steps of quorate_cluster_reshard, quorate_cluster_rebalance or quorate_cluster_move_slot, before
- * the first quorate_cluster_steps_next.
- */
-enum quorate_status quorate_cluster_steps_with_owner_checks(struct quorate_cluster_steps *steps);
-
-/**
- * Returns the number of databases in which the latest step moves keys. Returns 0 if that step is not a
- * QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, or if the handle is NULL or invalid.
- */
-uint32_t quorate_cluster_steps_databases(const struct quorate_cluster_steps *steps);
-
-/**
- * Plans a cluster with `replicas` replicas per primary, as `redis-cli --cluster create` does. Primaries are picked
- * from the hosts in turn and get consecutive slot ranges. Where possible, the nodes of a shard are on different
- * hosts.
- *
- * If the first assignment does not achieve that, replicas are swapped at random, at most 500 times per node and
- * never for the worse. `seed` determines the swaps; `redis-cli` seeds with the time.
- *
- * `nodes` has the addresses of `count` new nodes, and `ids` their node IDs from `CLUSTER MYID`. Writes the plan to
- * `steps`; free it with quorate_cluster_steps_free. If the first node has a host name or sets `cluster-port`, use
- * quorate_cluster_create_meeting_at.
- *
- * Returns QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE or QUORATE_ERR_INVALID_NODES if the nodes cannot
- * form a cluster. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
- *
- * Deprecated: use quorate_cluster_operation_new, which checks the nodes and can be resumed.
- */
-QUORATE_DEPRECATED("use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_create(const struct quorate_cluster_address *nodes,
-                                           const char *const *ids,
-                                           size_t count,
-                                           size_t replicas,
-                                           uint64_t seed,
-                                           struct quorate_cluster_steps **steps,
-                                           char *error,
-                                           size_t cap);
-
-/**
- * Plans a cluster like quorate_cluster_create, with an explicit address for `CLUSTER MEET`. All nodes meet the first
- * one at `ip` and `bus_port`. `ip` is NUL-terminated, and may be NULL if the first node's host is an IP address.
- * `bus_port` may be 0 if the first node does not set `cluster-port`.
- *
- * Deprecated: use quorate_cluster_operation_new, which checks the nodes and can be resumed.
- */
-QUORATE_DEPRECATED("use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_cluster_address *nodes,
-                                                      const char *const *ids,
-                                                      size_t count,
-                                                      size_t replicas,
-                                                      uint64_t seed,
-                                                      const char *ip,
-                                                      uint16_t bus_port,
-                                                      struct quorate_cluster_steps **steps,
-                                                      char *error,
-                                                      size_t cap);
-
-/**
- * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
- *
- * Plans a live move of `slots` slots to the primary with the node ID `to`, as `redis-cli --cluster reshard` does.
- * `from` has the IDs of `count` source primaries; if `count` is 0, all other primaries are sources. Each contributes
- * in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
- * quorate_cluster_steps_free.
- *
- * Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
- * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
- * first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *map,
-                                            uint16_t slots,
-                                            const char *to,
-                                            const char *const *from,
-                                            size_t count,
-                                            struct quorate_cluster_steps **steps,
-                                            char *error,
-                                            size_t cap);
-
-/**
- * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
- *
- * Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
- * quorate_cluster_steps_free.
- *
- * Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
- * quorate_cluster_reshard.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *map,
-                                              uint16_t slot,
-                                              const char *to,
-                                              struct quorate_cluster_steps **steps,
-                                              char *error,
-                                              size_t cap);
-
-/**
- * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
- *
- * Plans the slot moves that give each primary its weighted share, as `redis-cli --cluster rebalance` does. `weights`
- * has `count` elements. Primaries without slots take part only if `use_empty` is non-zero. No slot moves unless some
- * primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
- * moves. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
- *
- * Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
- * `error` are as in quorate_cluster_reshard.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *map,
-                                              const struct quorate_cluster_weight *weights,
-                                              size_t count,
-                                              uint8_t use_empty,
-                                              float threshold,
-                                              struct quorate_cluster_steps **steps,
-                                              char *error,
-                                              size_t cap);
-
-/**
- * Deprecated: use quorate_cluster_operation_new, which also waits through failures.
- *
- * Plans an atomic migration of the slots from `first` to `last`, inclusive, to the primary with the node ID `to`.
- * Their keys move in all databases, and clients never see a partly moved slot. `servers` selects the commands:
- * QUORATE_CLUSTER_VALKEY for Valkey 9 or later, or QUORATE_CLUSTER_REDIS for Redis 8.4 or later. Writes the plan to
- * `steps`; free it with quorate_cluster_steps_free.
- *
- * The last steps send the new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
- *
- * Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
- * quorate_cluster_reshard.
- */
-QUORATE_DEPRECATED("use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *map,
-                                            uint16_t first,
-                                            uint16_t last,
-                                            const char *to,
-                                            uint32_t servers,
-                                            struct quorate_cluster_steps **steps,
-                                            char *error,
-                                            size_t cap);
-
-/**
- * Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the `len` bytes at `reply`. Sets `over` to
- * whether the node's latest migration has succeeded and none is in progress. Redis retries a failed import without
- * limit, which counts as in progress, so give every wait a time limit.
- *
- * Returns QUORATE_ERR_MIGRATION_FAILED if the latest migration failed or was cancelled, or if the node lists none, as
- * after a restart.
- */
-enum quorate_status quorate_cluster_migration_over(const uint8_t *reply, size_t len, bool *over);
-
-/**
- * **Can lose the keys of a primary that is down.** Plans a repair as `quorate_cluster_try_fix` does without maps,
- * but cannot refuse one. It leaves a slot open that is migrating to a missing node.
- *
- * `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
- *
- * Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan
- * could lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
-                                        size_t count,
-                                        struct quorate_cluster_steps **steps);
-
-/**
- * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
- *
- * Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
- * quorate_cluster_steps_with_databases.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_cluster_node_slots *nodes,
-                                                       size_t count,
-                                                       uint32_t databases,
-                                                       struct quorate_cluster_steps **steps);
-
-/**
- * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
- *
- * Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
- * gives up the keys of missing primaries.
- *
- * Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
- * NUL-terminated.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
-enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_slots *nodes,
-                                            size_t count,
-                                            uint32_t databases,
-                                            uint8_t force,
-                                            struct quorate_cluster_steps **steps,
-                                            char *error,
-                                            size_t cap);
 
 /* ---- Sharded pub/sub subscriptions that follow their slots. ---- */
 
@@ -3323,13 +2954,6 @@ void quorate_cluster_read_router_free(struct quorate_cluster_read_router *handle
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_cluster_plan_free(struct quorate_cluster_plan *handle);
-
-/* ---- Lifecycle functions of quorate_cluster_steps. ---- */
-
-/**
- * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
- */
-void quorate_cluster_steps_free(struct quorate_cluster_steps *handle);
 
 /* ---- Lifecycle functions of quorate_cluster_subscriptions. ---- */
 

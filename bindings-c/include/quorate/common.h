@@ -34,22 +34,13 @@
 #include <stdint.h>
 
 /* The version of this header. quorate_version() returns the version of the linked library. */
-#define QUORATE_VERSION "0.1.2"
+#define QUORATE_VERSION "0.2.0"
 #define QUORATE_VERSION_MAJOR 0
-#define QUORATE_VERSION_MINOR 1
-#define QUORATE_VERSION_PATCH 2
+#define QUORATE_VERSION_MINOR 2
+#define QUORATE_VERSION_PATCH 0
 /* A version as an ordered number, for checks such as QUORATE_VERSION_NUMBER >= QUORATE_VERSION_OF(0, 1, 0). */
 #define QUORATE_VERSION_OF(major, minor, patch) (((major) << 16) | ((minor) << 8) | (patch))
 #define QUORATE_VERSION_NUMBER QUORATE_VERSION_OF(QUORATE_VERSION_MAJOR, QUORATE_VERSION_MINOR, QUORATE_VERSION_PATCH)
-
-/* Define QUORATE_WARN_DEPRECATED to get a warning for each call of a deprecated function. */
-#if defined(QUORATE_WARN_DEPRECATED) && defined(__GNUC__)
-#define QUORATE_DEPRECATED(note) __attribute__((deprecated(note)))
-#elif defined(QUORATE_WARN_DEPRECATED) && defined(_MSC_VER)
-#define QUORATE_DEPRECATED(note) __declspec(deprecated(note))
-#else
-#define QUORATE_DEPRECATED(note)
-#endif
 
 /**
  * The result of a call: 0 is success, a positive status means "no result yet", and a negative one is an error.
@@ -422,10 +413,6 @@ typedef enum quorate_status {
      * A slot is migrating or importing. Fix the cluster first.
      */
     QUORATE_ERR_SLOT_OPEN = -438,
-    /**
-     * A move names a source that does not own the slot.
-     */
-    QUORATE_ERR_NOT_OWNER = -439,
     /**
      * The plan is impossible with these nodes, for example because `CLUSTER MEET` would need a host name.
      */
@@ -941,6 +928,10 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_CONNECTION_REJECTED = -951,
     /**
+     * Something other than etcd refused the request, such as an HTTP server that does not know its path.
+     */
+    QUORATE_ERR_INVALID_RESPONSE = -952,
+    /**
      * The client's URL is invalid. The error message gives the reason, and never includes the password.
      */
     QUORATE_ERR_INVALID_URL = -1001,
@@ -953,7 +944,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_UNREACHABLE = -1003,
     /**
-     * A session has lost its watched keys, because its connection was lost or its slot has moved. Nothing was sent.
+     * A session has lost its watched keys, because its connection was lost. Nothing was sent.
      */
     QUORATE_ERR_SESSION_LOST = -1004,
     /**

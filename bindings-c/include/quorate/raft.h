@@ -36,7 +36,6 @@
  *         "app_resp", or "unlisted" for an unknown number.
  *
  * The Raft node.
- *     quorate_raft_node_new - Accepts another group's disk.
  *     quorate_raft_node_without_group_id - Like quorate_raft_node_with_group_id, in a group that was started without
  *         an ID or has members of etcd or raft-rs.
  *     quorate_raft_node_with_group_id - Creates a node from copies of `config` and `stored`, and writes it to `node`.
@@ -45,8 +44,6 @@
  *     quorate_raft_node_from_state - Restores a node from the `len` bytes at `data`, which quorate_raft_node_state
  *         wrote, and writes it to `node`.
  *     quorate_raft_node_poll - Writes the next output to `output`, which invalidates the views of the previous one.
- *     quorate_raft_node_poll_with_contexts - Like quorate_raft_node_poll, but keeps the contexts of the entries to
- *         apply.
  *     quorate_raft_node_tick - Advances the node's logical clock by one tick.
  *     quorate_raft_node_step - Processes a message from another member.
  *     quorate_raft_node_step_many - Processes `count` messages from other members.
@@ -342,7 +339,7 @@ typedef enum quorate_raft_entry_kind {
      */
     QUORATE_RAFT_ENTRY_NORMAL = 0,
     /**
-     * An encoded single-member change in the legacy format (`ConfChange` in raftpb).
+     * An encoded single-member change in raftpb's first format (`ConfChange` in raftpb).
      */
     QUORATE_RAFT_ENTRY_CONF_CHANGE = 1,
     /**
@@ -1361,8 +1358,7 @@ typedef struct quorate_raft_error {
     /**
      * For QUORATE_ERR_PROPOSAL_DROPPED, the cause: "no_leader", "not_forwarded", "removed", "transferring",
      * "uncommitted_limit" or "empty"; for a membership change also "conf_change_pending", "joint" or "not_joint". A
-     * request for a snapshot gets "not_forwarded" on the leader and "transferring" while one is being installed, both
-     * without a `node_id`. A static string, never NULL.
+     * request for a snapshot gets "is_leader" or "installing_snapshot". A static string, never NULL.
      */
     const char *reason;
     /**
@@ -1628,16 +1624,6 @@ const char *quorate_raft_message_kind_str(uint32_t kind);
 /* ---- The Raft node. ---- */
 
 /**
- * Accepts another group's disk. Deprecated: it equals quorate_raft_node_without_group_id.
- */
-QUORATE_DEPRECATED("accepts another group's disk; use quorate_raft_node_with_group_id")
-enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *config,
-                                          const struct quorate_raft_stored *stored,
-                                          struct quorate_raft_node **node,
-                                          char *error,
-                                          size_t cap);
-
-/**
  * Like quorate_raft_node_with_group_id, in a group that was started without an ID or has members of etcd or raft-rs.
  * The node cannot tell another group's disk from its own.
  */
@@ -1694,13 +1680,6 @@ enum quorate_status quorate_raft_node_from_state(const uint8_t *data,
  * leaves `output` unchanged, if there is none.
  */
 enum quorate_status quorate_raft_node_poll(struct quorate_raft_node *node, struct quorate_raft_output *output);
-
-/**
- * Like quorate_raft_node_poll, but keeps the contexts of the entries to apply. Split each such entry with
- * quorate_raft_decode_entry_context. A call of either poll function invalidates the previous output.
- */
-enum quorate_status quorate_raft_node_poll_with_contexts(struct quorate_raft_node *node,
-                                                         struct quorate_raft_output *output);
 
 /**
  * Advances the node's logical clock by one tick.

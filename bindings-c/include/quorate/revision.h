@@ -107,10 +107,8 @@
  * A server for etcd's JSON gateway, which serves a store or proxies a cluster.
  *     quorate_revision_gateway_of_store - Creates a gateway that serves a copy of `store` as a single-member cluster,
  *         and writes it to `gateway`.
- *     quorate_revision_gateway_of_proxy - Creates a gateway that forwards requests to a cluster of `members` members,
- *         and writes it to `gateway`.
- *     quorate_revision_gateway_of_proxy_at - Creates a gateway like quorate_revision_gateway_of_proxy, for the
- *         `members` NUL-terminated URLs at `member_urls`.
+ *     quorate_revision_gateway_of_proxy_at - Creates a gateway that forwards requests to the `members` NUL-terminated
+ *         URLs at `member_urls`, and writes it to `gateway`.
  *     quorate_revision_gateway_accept - Call this when a client connects.
  *     quorate_revision_gateway_connected - Call this when a connection to a member is established.
  *     quorate_revision_gateway_received - Handles bytes read from a connection, split at any point.
@@ -188,8 +186,6 @@
  *         compaction to `compacted`, or -1 if there was none.
  *     quorate_revision_prefix_end - Appends to `buffer` the range end that selects all keys starting with the `len`
  *         bytes at `data`.
- *     quorate_revision_store_of_version - Like quorate_revision_store_new, for a store that follows the behaviour of
- *         etcd 3.`minor`.
  *     quorate_revision_next_lease_checkpoint - Takes the next lease checkpoint for the primary to propose: writes a
  *         lease ID to `lease`, and its remaining TTL in seconds to `remaining_s`.
  *     quorate_revision_checkpoint_lease - Applies a lease checkpoint from the Raft log.
@@ -938,10 +934,9 @@ typedef struct quorate_revision_config {
      */
     uint64_t sweep_per_write;
     /**
-     * Nonzero to follow etcd 3.4 where it differs from the latest versions. Default 0. For other versions, see
-     * quorate_revision_store_of_version.
+     * The minor version of etcd 3 whose behaviour to follow, from 4 to 7. The default, 0, follows the latest versions.
      */
-    uint8_t as_v3_4;
+    uint8_t etcd_minor;
 } quorate_revision_config;
 
 #ifdef __cplusplus
@@ -1498,24 +1493,12 @@ enum quorate_status quorate_revision_gateway_of_store(const struct quorate_revis
                                                       struct quorate_revision_gateway **gateway);
 
 /**
- * Creates a gateway that forwards requests to a cluster of `members` members, and writes it to `gateway`. Free it with
- * quorate_revision_gateway_free.
+ * Creates a gateway that forwards requests to the `members` NUL-terminated URLs at `member_urls`, and writes it to
+ * `gateway`. Free it with quorate_revision_gateway_free.
  *
+ * Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
  * `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
  * milliseconds (typically 1,000); 0 disables the cache.
- *
- * It knows no addresses, so it sends `Host: localhost`, and its member list names the real members.
- * Deprecated: use quorate_revision_gateway_of_proxy_at.
- */
-QUORATE_DEPRECATED("use quorate_revision_gateway_of_proxy_at")
-enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
-                                                      uint64_t timeout_ms,
-                                                      uint64_t cache_ms,
-                                                      struct quorate_revision_gateway **gateway);
-
-/**
- * Creates a gateway like quorate_revision_gateway_of_proxy, for the `members` NUL-terminated URLs at `member_urls`.
- * Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
  */
 enum quorate_status quorate_revision_gateway_of_proxy_at(const char *url,
                                                          const char *const *member_urls,
@@ -1767,8 +1750,7 @@ enum quorate_status quorate_revision_config_init(struct quorate_revision_config 
 
 /**
  * Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults.
- * Free the store with
- * quorate_revision_store_free.
+ * Free the store with quorate_revision_store_free. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown `etcd_minor`.
  */
 enum quorate_status quorate_revision_store_new(const struct quorate_revision_config *config,
                                                struct quorate_revision_store **store);
@@ -2004,14 +1986,6 @@ enum quorate_status quorate_revision_of(const struct quorate_revision_store *sto
  * Returns QUORATE_ERR_INVALID_ARGUMENT if `data` points into `buffer`.
  */
 enum quorate_status quorate_revision_prefix_end(const uint8_t *data, size_t len, struct quorate_buffer *buffer);
-
-/**
- * Like quorate_revision_store_new, for a store that follows the behaviour of etcd 3.`minor`. Returns
- * QUORATE_ERR_INVALID_ARGUMENT unless `minor` is from 4 to 7.
- */
-enum quorate_status quorate_revision_store_of_version(const struct quorate_revision_config *config,
-                                                      uint32_t minor,
-                                                      struct quorate_revision_store **store);
 
 /**
  * Takes the next lease checkpoint for the primary to propose: writes a lease ID to `lease`, and its remaining TTL in

@@ -135,6 +135,11 @@ typedef struct quorate_sim_report {
      */
     size_t failure_count;
     /**
+     * A sentence about a script of an earlier release: that its failures may come from a change of the simulator, or
+     * that its end cannot be compared with the saved one. It is NUL-terminated, and empty if there is none.
+     */
+    const char *notice;
+    /**
      * The number of expectations that were checked.
      */
     uint64_t expectations;
@@ -430,7 +435,7 @@ enum quorate_status quorate_sim_world_to_script(struct quorate_sim_world *world,
  * Writes the message of the last call that the world rejected to `buf`: at most `cap` bytes, NUL-terminated.
  *
  * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
- * no error. A list of the valid names is left out, and not counted, if the message fits only without it.
+ * no error.
  */
 size_t quorate_sim_world_error(const struct quorate_sim_world *world,
                                char *buf,

@@ -4,7 +4,6 @@ export const LOCK_RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and re
 export const LOCK_EXTEND = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end local left = ARGV[3] == 'add' and math.max(redis.call('PTTL', KEYS[1]), 0) or 0 return redis.call('PEXPIRE', KEYS[1], string.format('%.0f', ARGV[2] + left))";
 export const LOCK_STATE = "local owner = redis.call('GET', KEYS[1]) return owner == ARGV[1] and 1 or owner and -1 or 0";
 export const MAX_UNREAD_BYTES = 128 << 20;
-export const MIN_UNREAD_MESSAGES = 10_000;
 export const MESSAGE_OVERHEAD = 128;
 export const SYSTEM_NAME = "db.system.name";
 export const SYSTEM = "redis";

@@ -90,11 +90,11 @@ export interface Commands<Queued extends boolean = false, Text = string> {
   /** Sets a key with a time to live in milliseconds. */
   pSetEx(key: Argument, timeMs: Integer, value: Argument): Result<Queued, this, "OK">;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this>;
-  /** Sets a key. Returns the previous value with `GET`, and otherwise "OK" or `null` if there is a condition. */
+  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this, "OK">;
+  /** Sets a key. Returns the previous value with `GET`, and otherwise "OK", or `null` if a condition has prevented the write. */
   set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined; condition?: "NX" | "XX" | undefined; NX?: boolean | undefined; XX?: boolean | undefined; GET?: boolean | undefined }): Result<Queued, this, Text | "OK" | null>;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this>;
+  set(key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Result<Queued, this, "OK">;
   /** Sets the bit at an offset, and returns its previous value. */
   setBit(key: Argument, offset: Integer, value: Integer): Result<Queued, this, number>;
   /** Sets a key with a time to live in seconds. */
@@ -478,11 +478,11 @@ export interface QueuedCommands<Builder, Text> {
   /** Sets a key with a time to live in milliseconds. */
   pSetEx<Self>(this: Self, key: Argument, timeMs: Integer, value: Argument): Chained<Builder, Self, "OK">;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self>;
-  /** Sets a key. Returns the previous value with `GET`, and otherwise "OK" or `null` if there is a condition. */
+  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self, "OK">;
+  /** Sets a key. Returns the previous value with `GET`, and otherwise "OK", or `null` if a condition has prevented the write. */
   set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined; condition?: "NX" | "XX" | undefined; NX?: boolean | undefined; XX?: boolean | undefined; GET?: boolean | undefined }): Chained<Builder, Self, Text | "OK" | null>;
   /** Sets a key. `ex` is its time to live in seconds, which may be fractional. */
-  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self>;
+  set<Self>(this: Self, key: Argument, value: Argument, options?: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined }): Chained<Builder, Self, "OK">;
   /** Sets the bit at an offset, and returns its previous value. */
   setBit<Self>(this: Self, key: Argument, offset: Integer, value: Integer): Chained<Builder, Self, number>;
   /** Sets a key with a time to live in seconds. */

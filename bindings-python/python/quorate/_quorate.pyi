@@ -9,11 +9,11 @@ from os import PathLike
 from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError, RevisionError
 from quorate._etcd.outputs import ClusterOutput
 from quorate._quorate import Session as Session2
-from quorate._records.client import AnyClientOutput, ClientOutput, EventLevel, Nodes, Stats
+from quorate._records.client import ClientOutput, EventLevel, Nodes, Stats
 from quorate._records.cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
 from quorate._records.cluster_node import Body, Config, Linked, Output, Unlinked
 from quorate._records.cluster_operation import Goal, Output as Output2
-from quorate._records.cluster_planning import Creation, NodeSlots, SlotMove, Step
+from quorate._records.cluster_planning import Creation, SlotMove
 from quorate._records.discovery import Config as Config2, HandedOut, Output as Output3
 from quorate._records.gateway import GatewayOutput
 from quorate._records.raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output4, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
@@ -22,12 +22,10 @@ from quorate._records.resp import Limits, Request, RequestLimits, Token
 from quorate._records.revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request as Request2, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
 from quorate._records.sentinel import Address, Config as Config6, Output as Output6, Quorum, Status as Status2
 from quorate._records.sim import Event, Moment, Operation, Report, View, Violation
-from typing import overload
-from typing_extensions import deprecated
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Drill", "Election", "Encoder", "Entry", "EtcdPools", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "can_replay", "check_quorum", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "unsupported_warning", "world_for_guests", "write_counts"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Drill", "Election", "Encoder", "Entry", "EtcdPools", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "can_replay", "check_quorum", "check_trace", "command_info", "command_name", "create", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "unsupported_warning", "world_for_guests", "write_counts"]
 
 SLOTS: Final[int]
 """
@@ -654,7 +652,7 @@ class ClusterOperation:
     10.0.0.1:6379: unreachable: connection refused
     """
     def __copy__(self, /) -> ClusterOperation: ...
-    def __new__(cls, /, seeds: Any, goal: Goal, now: SupportsIndex, *, username: str | None = None, password: str | None = None, dry_run: bool = False, force: bool = False, atomic: bool = True, timeout_ms: SupportsIndex | None = None, keys_per_migrate: SupportsIndex | None = None, allow_large_keys: bool = False, allow_eviction: bool = True) -> ClusterOperation: ...
+    def __new__(cls, /, seeds: Any, goal: Goal, now: SupportsIndex, *, username: str | None = None, password: str | None = None, dry_run: bool = False, force: bool = False, atomic: bool = True, timeout_ms: SupportsIndex | None = None, keys_per_migrate: SupportsIndex | None = None, allow_large_keys: bool = False, allow_eviction: bool = False) -> ClusterOperation: ...
     def closed(self, /, link: SupportsIndex, reason: str, now: SupportsIndex) -> None:
         """
         Call this when a connection is lost or could not be opened. The reason appears in messages.
@@ -995,9 +993,9 @@ class Drill:
     Plans and judges the runs of a drill. Raises `ValueError` if `probe`, the run without faults, did no work.
     """
     def __new__(cls, /, probe: World) -> Drill: ...
-    def finished(self, /, world: World, failure: str | None, repeat: str, report: Any) -> tuple[str, str]:
+    def finished(self, /, world: World, failure: str | None, repeat: str, save: Any, lab: str | None) -> tuple[str, str]:
         """
-        Judges a run. Returns its row as JSON, and as text. `report` is called if it has failed.
+        Judges a run. Returns its row as JSON, and as text. If it has failed, `save` is called, and returns the path of its script.
         """
     def runs(self, /, incident: str) -> int:
         """
@@ -1377,7 +1375,7 @@ class Fence:
 @final
 class Gateway:
     """
-    An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy`.
+    An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy_at`.
 
     Call `accept` for each client connection, pass incoming bytes to `received`, call `tick` at `next_tick_ms`, and
     carry out the outputs of `drain`. All times, such as `now`, are milliseconds of a monotonic clock.
@@ -1402,16 +1400,6 @@ class Gateway:
     def next_tick_ms(self, /) -> int | None:
         """
         The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
-        """
-    @staticmethod
-    @deprecated("clients that read the member list bypass the proxy; use `of_proxy_at`.")
-    def of_proxy(members: SupportsIndex, *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
-        """
-        Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
-
-        It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members.
-
-        Deprecated: clients that read the member list bypass the proxy; use `of_proxy_at`.
         """
     @staticmethod
     def of_proxy_at(url: str, member_urls: SupportsGetItem[int, str], *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
@@ -1905,17 +1893,7 @@ class Node:
         Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Node: ...
-    @overload
-    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None) -> Node:
-        """
-        Deprecated without `group_id`: accepts another group's disk; pass an ID, or None for a group without one.
-        """
-    @overload
-    @deprecated("accepts another group's disk; pass an ID, or None for a group without one.")
-    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None = None) -> Node:
-        """
-        Deprecated without `group_id`: accepts another group's disk; pass an ID, or None for a group without one.
-        """
+    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None) -> Node: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
     def applied(self, /, index: SupportsIndex) -> None:
@@ -2045,7 +2023,7 @@ class Node:
         `propose_conf_change`, or `InvalidMessage` for a membership change that cannot be decoded.
 
         >>> from quorate.raft import Config, Entry, Node, Stored
-        >>> node = Node(Config(id=1, seed=42), Stored.group([1]))
+        >>> node = Node(Config(id=1, seed=42), Stored.group([1]), group_id=7)
         >>> node.campaign()
         >>> node.persisted(node.drain()[-1].ticket)
         >>> node.propose_entries([Entry(0, 0, data=b"x = 1", context=b"urgent")])
@@ -2553,8 +2531,7 @@ class RedisClient:
       ``replica``, ``any`` or ``zone:NAME``). The manual lists the others.
     - `tls`: whether to use TLS even if the URL's scheme does not ask for it.
     - `sentinel_tls`: the same for sentinels alone.
-    - `credential_provider`: whether the credentials come from answers to `CredentialsNeeded`. Use `drain_all` then.
-    - `explains_timeouts`: whether a timeout's error ends with what the client saw meanwhile.
+    - `credential_provider`: whether the credentials come from answers to `CredentialsNeeded`.
     - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`.
 
     Raises `ClientError` (code ``invalid_url``) if the URL is malformed, or contradicts the other arguments.
@@ -2575,7 +2552,7 @@ class RedisClient:
     >>> client.drain_all()
     [Done(request=1, reply='hi')]
     """
-    def __new__(cls, /, url: str, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False, tls: bool = False, sentinel_tls: bool = False, credential_provider: bool = False, explains_timeouts: bool = False) -> RedisClient: ...
+    def __new__(cls, /, url: str, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False, tls: bool = False, sentinel_tls: bool = False, credential_provider: bool = False) -> RedisClient: ...
     def __repr__(self, /) -> str: ...
     def _drain(self, /) -> list[Any]:
         """
@@ -2658,16 +2635,7 @@ class RedisClient:
         """
         The number of the database that connections select.
         """
-    @deprecated("use `drain_all`.")
-    def drain(self, /) -> list[ClientOutput]:
-        """
-        Returns all pending outputs, as long as none can be an event or a request for credentials.
-
-        Deprecated: use `drain_all`.
-
-        Raises `ClientError` (code ``invalid_argument``) if events or a credential provider are on.
-        """
-    def drain_all(self, /) -> list[AnyClientOutput]:
+    def drain_all(self, /) -> list[ClientOutput]:
         """
         Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
 
@@ -4542,11 +4510,6 @@ def create(nodes: SupportsGetItem[int, tuple[str, int]], replicas: SupportsIndex
     by `seed`. Raises `PlanningError` if there are too few nodes, or one is listed twice.
     """
 
-def creation_steps(creation: Creation, nodes: SupportsGetItem[int, tuple[str, int]], names: SupportsGetItem[int, str], ip: str | None = None, bus_port: SupportsIndex | None = None) -> list[Step]:
-    """
-    Implements `Creation.steps`.
-    """
-
 def decide(slot: int, serving: SlotServing, asked: Asked) -> Decision:
     """
     Decides whether a node serves, redirects or rejects a command whose first key hashes to `slot`.
@@ -4659,22 +4622,6 @@ def encode_snapshot(snapshot: Snapshot) -> bytes:
     Implements `Snapshot.encode`.
     """
 
-@deprecated("can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.")
-def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *, maps: SupportsGetItem[int, SlotMap] = ..., force: bool = False) -> list[Step]:
-    """
-    Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
-
-    Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
-
-    The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
-    the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
-    know of is always completed. `databases` is the number of databases, as in `move_slots`.
-
-    `maps` are the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could
-    lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without
-    `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
-    """
-
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:
     """
     Groups keys by hash slot. Returns a dict from each slot, in ascending order, to the indexes of its keys.
@@ -4753,57 +4700,6 @@ def merge(plan: Plan, replies: SupportsGetItem[int, Any]) -> Any:
     The command's response policy determines the result: per-key values are put in the order of the keys, counts are
     summed, and lists from whole nodes are concatenated. For a command-specific policy (``INFO``), the result is the
     list of replies. Raises `MergeError`, which lists the failed parts with their errors.
-    """
-
-@deprecated("use `quorate.cluster.operation`, which also waits through failures.")
-def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Literal["valkey", "redis"]) -> list[Step]:
-    """
-    Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
-    slot.
-
-    `servers` is ``"valkey"`` (version 9 or later) or ``"redis"`` (8.4 or later). The last steps send each new owner an
-    ``EXISTS``, which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError` if there are no
-    moves, a move is invalid or a slot is open.
-
-    Deprecated: use `quorate.cluster.operation`, which also waits through failures.
-    """
-
-def migration_over(reply: Any) -> bool:
-    """
-    Parses the reply in an `AwaitMigration`. Returns whether the node's latest migration has succeeded and none is in
-    progress.
-
-    Redis retries a failed import without limit, so that counts as in progress. Raises `PlanningError` (code
-    ``migration_failed``) if the latest migration failed or was cancelled, or if the node lists none, as after a
-    restart.
-    """
-
-@deprecated("can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.")
-def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple[tuple[str, int], str], others: SupportsGetItem[int, tuple[str, int]], databases: SupportsIndex = 0) -> list[Step]:
-    """
-    A failover during these steps can delete the slot's keys. They are those of `move_slots`, without its checks.
-
-    Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
-
-    `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
-    """
-
-@deprecated("can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.")
-def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex = 0) -> list[Step]:
-    """
-    Returns the steps for `moves`, one slot after the other.
-
-    Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
-
-    `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
-    steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
-    owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
-
-    Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
-    Before a target claims a slot, the plan checks that the source has not failed over.
-
-    Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between
-    other nodes.
     """
 
 def operation_url(url: str) -> tuple[list[str], str | None, str | None, bool]:

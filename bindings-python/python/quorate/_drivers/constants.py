@@ -8,7 +8,6 @@ LOCK_RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL
 LOCK_EXTEND = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end local left = ARGV[3] == 'add' and math.max(redis.call('PTTL', KEYS[1]), 0) or 0 return redis.call('PEXPIRE', KEYS[1], string.format('%.0f', ARGV[2] + left))"
 LOCK_STATE = "local owner = redis.call('GET', KEYS[1]) return owner == ARGV[1] and 1 or owner and -1 or 0"
 MAX_UNREAD_BYTES = 128 << 20
-MIN_UNREAD_MESSAGES = 10_000
 MESSAGE_OVERHEAD = 128
 SYSTEM_NAME = "db.system.name"
 SYSTEM = "redis"

@@ -267,7 +267,9 @@ class Reply:  # {@members sentinel::Output::Reply}
 
 @dataclass(frozen=True, slots=True)
 class CloseClient:  # {@core sentinel::Output::CloseClient}
-    """A request to close a client's connection."""
+    """A request to close a client's connection once the preceding replies are sent. The cause is `CLIENT KILL`, a
+    deleted user or `maxclients`. The sentinel has already dropped the client's state.
+    """
 
     client: int
     """The client's ID."""

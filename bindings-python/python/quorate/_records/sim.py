@@ -142,6 +142,9 @@ class Report:  # {@core quorate_simulator::Report} `str(report)` has one line fo
     """The number of events processed by the end."""
     _text: str = field(default="", repr=False, compare=False)
     notice: str | None = field(default=None, compare=False)  # {@core}
+    """A sentence about a script of an earlier release: that its failures may come from a change of the simulator, or
+    that its end cannot be compared with the saved one.
+    """
 
     def __str__(self) -> str:
         return self._text
@@ -215,38 +218,40 @@ class Operation(TypedDict):  # {@core quorate_simulator::Operation}
 
 
 class Details(TypedDict, total=False):  # {@core quorate_simulator::Details}
-    """."""
+    """The facts of a `told` or a `learned` event. Those that the event does not have are left out when it is
+    serialized. A sentinel's events have none: their text is the payload that Redis defines.
+    """
 
     peer: int  # {@core}
-    """."""
+    """The machine that it is about: the other side of a vote, a suspect, or the server that has replied."""
     informant: int  # {@core}
-    """."""
+    """The machine that has reported the failure of `peer`."""
     target: int  # {@core}
-    """."""
+    """The machine that a redirect names."""
     client: int  # {@core}
-    """."""
+    """The client whose lease has ended."""
     term: int  # {@core}
-    """."""
+    """The term or epoch of an election, or the term that the leader has at `index`."""
     index: int  # {@core}
-    """."""
+    """The index of the entry at which two logs differ."""
     own_term: int  # {@core}
-    """."""
+    """The term of its own entry at `index`, if it has one."""
     reason: str  # {@core}
-    """."""
+    """The code of a refusal, such as `log_behind` or `MOVED`."""
     count: int  # {@core}
-    """."""
+    """The number of votes, slots or writes."""
     rank: int  # {@core}
-    """."""
+    """The number of replicas that have more of the data."""
     delay_ms: int  # {@core}
-    """."""
+    """The time until a planned election."""
     slot: int  # {@core}
-    """."""
+    """The slot that a redirect names."""
     token: int  # {@core}
-    """."""
+    """The fencing token of a lock or an election."""
     revision: int  # {@core}
-    """."""
+    """The revision that a watch has reached."""
     worker: int  # {@core}
-    """."""
+    """The worker number that a client has claimed."""
 
 
 class Activity(TypedDict):
@@ -278,12 +283,12 @@ class ClientView(TypedDict):  # {@core quorate_simulator::ClientView}
     last: Operation | None  # {@core}
     """The client's last operation, with its outcome."""
     process: Literal["awake", "asleep", "dead"]  # {@core}
-    """."""
+    """The state of its process: `awake`, `asleep` or `dead`."""
     activity: Activity  # {@core}
-    """."""
+    """What it does beside reading and writing. A client that sleeps still believes this."""
     doing: str  # {@core}
-    """A description of any other activity, such as `holds 11`, `waits for the lock` or `told up to 17`. Empty for a
-    client that only reads and writes.
+    """A description of its process and its activity, such as `holds 11`, `waits for the lock` or `told up to 17`.
+    Empty for a client that only reads and writes.
     """
 
 
@@ -314,7 +319,7 @@ class EntryView(TypedDict):  # {@core quorate_simulator::EntryView}
     text: str  # {@core}
     """A description of the contents: `c1#2 x=1`, `+4 -1`, or `-` for an empty entry."""
     command: str  # {@core}
-    """."""
+    """Its command or change without the client's ID, such as `x=1` or `+4 -1`. It is empty for an empty entry."""
 
 
 class RaftMessageView(TypedDict):  # {@core quorate_simulator::RaftMessageView}

@@ -238,11 +238,11 @@ class BlockingCommands(Sender, Generic[String]):
         reply: int = self.call("DECRBY", name, amount)
         return reply
 
-    def get(self, key: Argument) -> String | Any:
+    def get(self, key: Argument) -> String | None:
         """Returns the value of a key, if it exists."""
         if self._is_queueing:
             raise self._queueing_error()
-        reply: String | Any = self.call("GET", key)
+        reply: String | None = self.call("GET", key)
         return reply
 
     def getbit(self, name: Argument, offset: int) -> int:
@@ -331,27 +331,15 @@ class BlockingCommands(Sender, Generic[String]):
     @overload
     def set(
         self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: Literal[False] = False, xx: Literal[False] = False, keepttl: bool = False, get: Literal[False] = False,
+        nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
         exat: int | datetime | None = None, pxat: int | datetime | None = None,
-    ) -> None: ...
+    ) -> Literal[True] | None: ...
     @overload
     def set(
         self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, *, get: Literal[True], exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | None: ...
-    @overload
-    def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None, *,
-        nx: Literal[True], xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
-        exat: int | datetime | None = None, pxat: int | datetime | None = None,
-    ) -> Literal[True] | None: ...
-    @overload
-    def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: Literal[False] = False, *, xx: Literal[True], keepttl: bool = False, get: Literal[False] = False,
-        exat: int | datetime | None = None, pxat: int | datetime | None = None,
-    ) -> Literal[True] | None: ...
     @overload
     def set(
         self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
@@ -363,12 +351,12 @@ class BlockingCommands(Sender, Generic[String]):
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | Literal[True] | None:
-        """Sets a key. Returns the previous value with `get`, `True` if `nx` or `xx` allowed the write, and otherwise `None`."""
+        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = self.call(*argv.set(key, value, ex, px, nx, xx, keepttl, get, exat, pxat))
         result: String | Literal[True] | None = (
-            reply if get else replies.true_or_none(reply) if nx or xx else replies.nothing(reply)
+            reply if get else replies.true_or_none(reply)
         )
         return result
 

@@ -199,10 +199,9 @@ class QueuedCommands(Queue):
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> Self:
-        """Sets a key. Returns the previous value with `get`, `True` if `nx` or `xx` allowed the write, and otherwise `None`."""
+        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
         return self._queue(
-            None if get else replies.true_or_none if nx or xx else replies.nothing, *argv.set(key, value, ex, px, nx, xx,
-            keepttl, get, exat, pxat),
+            None if get else replies.true_or_none, *argv.set(key, value, ex, px, nx, xx, keepttl, get, exat, pxat),
         )
 
     def setbit(self, name: Argument, offset: int, value: int) -> Self:
