@@ -19,7 +19,8 @@ from cffi import FFI
 PREFIX = Path(os.environ.get("QUORATE_DIST", Path(__file__).parents[2] / "dist")) / "c"
 RECORDED = Path(__file__).with_name("recorded.txt")
 HEADING = """# The ABI of the current soname, on 64-bit platforms. abi_facts.py writes this file.
-# Names lack the prefix `quorate_`. A type has its size/alignment, and a field its @offset. `client` marks the exports of libquorate-client.
+# Names lack the prefix `quorate_`. A type has its size/alignment, and a field its @offset.
+# `client` marks the exports of libquorate-client.
 """
 
 Facts = dict[str, list[str]]

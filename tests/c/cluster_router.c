@@ -113,7 +113,7 @@ static void states(void) {
     CHECK(memcmp(state.data, "quorate-state 3 router ", sizeof "quorate-state 3 router " - 1) == 0);
     CHECK_STATUS(quorate_cluster_router_from_state(state.data, state.len, &routers[2], NULL, 0), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_router_from_state(state.data, state.len - 1, &refused, error, sizeof error), QUORATE_ERR_INVALID_STATE);
-    CHECK_TEXT(error, "expected a complete, well-formed state");
+    CHECK_TEXT(error, "expected an undamaged state, found a checksum mismatch");
     CHECK(refused == NULL);
     for (at = 0; at < 3; at++) {
         quorate_cluster_router_output output;

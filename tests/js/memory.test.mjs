@@ -230,7 +230,7 @@ test("stores and clients of etcd give their memory back, and a store that is com
       const long = "x".repeat(20_000);
       const state = new Mutex("m", 1).state();
       const answered = (store, client) => {
-        for (const { kind, id, path, body } of client.drainAll()) if (kind === "call") client.answer(id, store.serve(path, body).body, 0);
+        for (const { kind, id, path, body } of client.drain()) if (kind === "call") client.answer(id, store.serve(path, body).body, 0);
         return client;
       };
       const round = () => {

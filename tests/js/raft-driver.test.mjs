@@ -58,7 +58,10 @@ test("a misnamed or mistyped field of Stored is refused", () => {
       assert.throws(() => new Class(CONFIG, stored), message);
     }
   }
-  assert.equal(new Node(CONFIG, { ...disk, hardState: { ...hardState, rowid: 1 } }, { groupId: undefined }).hardState.vote, 1);
+  assert.equal(
+    new Node(CONFIG, { ...disk, hardState: { ...hardState, rowid: 1 } }, { groupId: undefined }).hardState.vote,
+    1,
+  );
 });
 
 test("dropped changes and wrong snapshots throw, and a skipped change is declined", () => {

@@ -17,7 +17,10 @@ function replies(sentinel, write = "persisted") {
 }
 
 function make(...lines) {
-  const sentinel = new Sentinel({ id: "0".repeat(40), seed: 1 }, { lines: ["sentinel monitor m 10.0.0.1 6379 1", ...lines] });
+  const sentinel = new Sentinel(
+    { id: "0".repeat(40), seed: 1 },
+    { lines: ["sentinel monitor m 10.0.0.1 6379 1", ...lines] },
+  );
   replies(sentinel);
   return sentinel;
 }

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 import pickle
-from unittest.mock import create_autospec
 
 import pytest
-from quorate import aio
 from quorate.client import Client, ClientError, Connect, ConnectOptions, Credentials, CredentialsNeeded, Event, Send, Stats
 from quorate.sentinel import Address
 

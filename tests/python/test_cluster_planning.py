@@ -65,5 +65,3 @@ def test_wrong_types() -> None:
     ):
         with pytest.raises(TypeError):
             call()
-
-

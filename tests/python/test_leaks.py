@@ -184,7 +184,7 @@ def remembered() -> Callable[[], None]:
                 clients[output.stream].watched(output.response, now=0)
             busy = bool(news)
             for stream, client in enumerate(clients):
-                for said in client.drain_all():
+                for said in client.drain():
                     busy = True
                     match said:
                         case etcd.Call(id, path, body):

@@ -465,7 +465,7 @@ def test_events_are_listed_from_a_given_index() -> None:
     assert world.events(10) == events[10:]
     assert world.events(len(events)) == world.events(10**9) == []
     sent = next(event for event in events if event["what"] == "sent")
-    assert sent.keys() == {"number", "at", "what", "message", "kind", "from", "to", "text"}
+    assert sent.keys() == {"number", "at", "what", "message", "kind", "from", "to", "text", "raft"}
     assert events == sorted(events, key=lambda event: event["at"])
 
 
@@ -597,7 +597,7 @@ def test_public_names() -> None:
 
 
 def test_a_report_tells_that_an_earlier_release_saved_its_script():
-    old, new = (World.from_script(f"raft\n{rules}\nrun 1s").run() for rules in ("rules 3", ""))
+    old, new = (World.from_script(f"raft\n{rules}\nexpect leader == 9").run() for rules in ("rules 3", ""))
     assert "earlier release" in old.notice
     assert new.notice is None
     assert old.hash == new.hash

@@ -294,7 +294,7 @@ def test_a_class_outlives_a_tool_that_restores_the_modules() -> None:
         from quorate.client import Connect, Failed
         assert "address" in typing.get_type_hints(Connect)
         assert "class Failed" in inspect.getsource(Failed)
-        assert pydoc.locate("quorate.client.Failed") is Failed
+        assert pydoc.locate("quorate._records.client.Failed") is Failed
     """)
 
 

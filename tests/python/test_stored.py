@@ -21,7 +21,7 @@ def reopened(kind, data):
 
 
 def of_sentinel(machine):
-    return f"{machine.id} {machine.current_epoch} {[master.name for master in machine.status().masters]}"
+    return f"{machine.id} {machine.current_epoch} {[master['name'] for master in machine.status()['masters']]}"
 
 
 def summary(path):
@@ -32,7 +32,7 @@ def summary(path):
             return f"{node.id} {node.current_epoch} {len(node.nodes_text().splitlines())}"
         case "raft", ".state":
             status = reopened(raft.Node, data).status()
-            return f"{status.id} {status.role.value} {status.term} {status.commit} {status.last_index}"
+            return f"{status.id} {status.role.value} {status.hard_state.term} {status.hard_state.commit} {status.last.index}"
         case "sentinel", ".state":
             return of_sentinel(reopened(sentinel.Sentinel, data))
         case "sentinel", ".conf":

@@ -196,7 +196,7 @@ def sentinels() -> str:
     assert_type(one.poll(), sentinel.Output | None)
     client = discovery.Discovery(discovery.Config("m", [("127.0.0.1", 26379)], stale=discovery.Stale.NEVER))
     assert_type(client.request(discovery.ReadPreference.ANY, 0), int)
-    for output in client.drain_all():
+    for output in client.drain():
         match output:
             case discovery.Resolved(request, link, address, _):
                 assert_type((request, link, address), tuple[int, int, discovery.Address])

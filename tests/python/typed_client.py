@@ -9,7 +9,7 @@ from quorate import aio, blocking, client
 
 def drive(machine: client.Client) -> None:
     """A driver from before events existed. Its exhaustive match must keep passing."""
-    for output in machine.drain():
+    for output in machine.drain_all():
         match output:
             case client.Connect(link, (host, port), tls):
                 assert_type((link, host, port, tls), tuple[int, str, int, bool])

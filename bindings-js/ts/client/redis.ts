@@ -52,10 +52,7 @@ class Shared {
  *
  * `Text` is the type of its data, and `Received` the type of its messages.
  */
-export class Redis<
-  Text extends string | Uint8Array = string,
-  Received extends Message = Message,
-> extends Sender<Text> {
+export class Redis<Text extends string | Uint8Array = string, Received extends Message = Message> extends Sender<Text> {
   /** @internal */
   [INSPECT]: ((argv: CommandArgument[]) => void) | undefined;
   #parts: Parts;

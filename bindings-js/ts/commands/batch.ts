@@ -24,10 +24,7 @@ interface Queued {
  *
  * `Aborted` is `null` for a session's transaction, which does not run if a watched key has changed.
  */
-export class Batch<Aborted extends null = never, Text = string> extends Queue<
-  Batch<Aborted, Text>,
-  Text
-> {
+export class Batch<Aborted extends null = never, Text = string> extends Queue<Batch<Aborted, Text>, Text> {
   readonly #run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>;
   #queued: Queued[] = [];
   /** Whether its last commands have failed, and none were added since. */
@@ -84,8 +81,7 @@ export class Batch<Aborted extends null = never, Text = string> extends Queue<
     if (replies === null) return replies;
     return queued.map(({ argv, convert }, index) => {
       const reply = replies[index];
-      if (!(reply instanceof ReplyError))
-        return convert === undefined ? reply : convert(reply as never, argv);
+      if (!(reply instanceof ReplyError)) return convert === undefined ? reply : convert(reply as never, argv);
       if (throwOnError) throw reply;
       return reply;
     });

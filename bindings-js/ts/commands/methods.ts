@@ -34,10 +34,7 @@ for (const [name, definition] of Object.entries(COMMANDS)) {
   install(
     Sender,
     name,
-    function (
-      this: { [SEND](argv: Argument[], flattensMap: boolean): Promise<never> },
-      ...given: unknown[]
-    ) {
+    function (this: { [SEND](argv: Argument[], flattensMap: boolean): Promise<never> }, ...given: unknown[]) {
       try {
         const argv = commandOf(name, definition, given);
         const reply = this[SEND](argv, flattensMap);

@@ -95,8 +95,6 @@ export interface RaftSettings extends CommonSettings {
   readonly sessions?: boolean | undefined;
   /** Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default `prompt`. */
   readonly driver?: "prompt" | "worst" | undefined;
-  /** The version of the simulation's rules. Default `latest`, the only one that runs the machines as drivers do. */
-  readonly rules?: number | "latest" | undefined;
 }
 
 /** Settings of a world of kind `sentinel`. */
@@ -127,8 +125,6 @@ export interface SentinelSettings extends CommonSettings {
   readonly saveEvery?: Duration | undefined;
   /** `repl-diskless-sync-delay`: how long a snapshot waits for more replicas. Default 5 s. */
   readonly syncDelay?: Duration | undefined;
-  /** How long clients trust a connection before they ask again who is master. Default 10 s. */
-  readonly checkEvery?: Duration | undefined;
   /** `info-period` of sentinels. Default 10 s. */
   readonly infoPeriod?: Duration | undefined;
   /** `ping-period` of sentinels. Default 1 s. */

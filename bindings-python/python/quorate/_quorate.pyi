@@ -2027,7 +2027,7 @@ class Node:
         >>> node.campaign()
         >>> node.persisted(node.drain()[-1].ticket)
         >>> node.propose_entries([Entry(0, 0, data=b"x = 1", context=b"urgent")])
-        Proposed(index=3, term=2)
+        Proposed(index=3, term=7000000002)
         """
     def read_index(self, /, context: Buffer | str) -> None:
         """

@@ -19,10 +19,8 @@ All tasks share one connection, and the commands of one turn of the event loop l
 from __future__ import annotations
 
 import asyncio
-import inspect
 import math
 import ssl
-import sys
 from collections.abc import AsyncIterator, Coroutine, Generator, Iterable
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from os import getpid

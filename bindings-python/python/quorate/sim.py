@@ -39,8 +39,8 @@ from ._quorate import World
 from ._records.sim import (
     MILLISECOND,
     SECOND,
-    AttachedView,
     Activity,
+    AttachedView,
     ClientView,
     Details,
     Duration,
@@ -77,8 +77,8 @@ from ._records.sim import (
 __all__ = [
     "MILLISECOND",
     "SECOND",
-    "AttachedView",
     "Activity",
+    "AttachedView",
     "ClientView",
     "Details",
     "Duration",

@@ -120,7 +120,7 @@ impl Node {
     /// >>> node.campaign()
     /// >>> node.persisted(node.drain()[-1].ticket)
     /// >>> node.propose_entries([Entry(0, 0, data=b"x = 1", context=b"urgent")])
-    /// Proposed(index=3, term=2)
+    /// Proposed(index=3, term=7000000002)
     fn propose_entries(&self, py: Python<'_>, entries: Entries) -> PyResult<Proposed> {
         let proposed = self.0.lock(py)?.propose_entries(entries.0);
         proposed.map(Proposed).map_err(error::raft)

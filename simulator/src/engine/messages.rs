@@ -33,19 +33,18 @@ impl Engine {
             self.report(reported, from, to, false);
         }
         for id in sent.flights.into_iter().flatten() {
-            if let Some((text, contents)) = shown.clone() {
-                self.record(
-                    || What::Sent {
-                        message: id,
-                        kind,
-                        from,
-                        to,
-                        text,
-                        contents,
-                    },
-                    recorder,
-                );
-            }
+            let event = || {
+                let (text, contents) = shown.clone().unwrap_or_default();
+                What::Sent {
+                    message: id,
+                    kind,
+                    from,
+                    to,
+                    text,
+                    contents,
+                }
+            };
+            self.record(event, recorder);
             self.schedule_arrival(id);
         }
     }

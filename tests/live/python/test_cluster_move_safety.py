@@ -194,7 +194,12 @@ def test_finishing_an_open_slot_announces_evictions(group, count, size, is_fix):
     leave_free(target, "allkeys-lru", count * size // 2)
     [warning] = run(source.address, goal, dry_run=True, allow_eviction=True).problems
     # `run` would go on moving keys while `progress` asks the server.
-    report = drive(source.address, goal, allow_eviction=True, progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")))
+    report = drive(
+        source.address,
+        goal,
+        allow_eviction=True,
+        progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")),
+    )
     assert ("will evict" in warning, evicted[warning], report.problems[0]) == (True, 0, warning)
     assert "keys during the move" in report.problems[1]
 

@@ -86,7 +86,8 @@ function serverOf(
   const votes = isRaft && named.has("votes") && machine.up && figure.standing === "asks" ? machine : undefined;
   const yes = votes && new Set([votes.node, ...votes.votes.flatMap(({ voter, granted }) => (granted ? voter : []))]);
   const notes = [yes && t.votes(yes.size), machine.up && known.has("opinions") && opinionOf(figure, machine, language)];
-  const entries = isRaft && known.has("logs") ? machine.log.filter(({ command }) => writesOf(command).length > 0) : undefined;
+  const entries =
+    isRaft && known.has("logs") ? machine.log.filter(({ command }) => writesOf(command).length > 0) : undefined;
   return {
     ...figure,
     role: hasRole ? figure.role : t.server,

@@ -62,7 +62,8 @@ export function pictureOf(session: Session, language: Language, size: Size): Pic
   const figures = figuresOf(session.kind, view, language).map((figure) => {
     const machine = view.machines.find(({ node }) => String(node) === figure.id);
     const client = view.clients.find(({ client }) => `c${client}` === figure.id);
-    if (!machine) return client && hasActivity(client) ? figure : { ...figure, role: lastRequest(client) ?? say(language).client };
+    if (!machine)
+      return client && hasActivity(client) ? figure : { ...figure, role: lastRequest(client) ?? say(language).client };
     const [own, notes] = describe(figure, machine, session, language);
     const delay = view.slow.find(({ address }) => address === figure.id);
     notes.push(
@@ -114,10 +115,7 @@ function shownPart({ run: { view }, kind, subject, chapter, tour, isPlaying }: S
     flights: isPlaying
       ? flights
       : [...new Map(flights.map((flight) => [`${flight.kind} ${flight.from} ${flight.to}`, flight])).values()],
-    clients: [
-      ...(hasClients ? view.clients : []),
-      ...named.map(idleClient),
-    ],
+    clients: [...(hasClients ? view.clients : []), ...named.map(idleClient)],
   };
 }
 

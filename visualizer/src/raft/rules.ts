@@ -100,8 +100,7 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
       rules.set("conflict", change(`log[${added.index}].term`, termAt(before, added.index)!, added.term));
     rules.set("append", `log[${added.index}${after.last > added.index ? `…${after.last}` : ""}]`);
   }
-  if (added && wasLeader && isLeader)
-    rules.set("command", `log[${added.index}] = ${added.command || "-"}`);
+  if (added && wasLeader && isLeader) rules.set("command", `log[${added.index}] = ${added.command || "-"}`);
   if (step.some((event) => event.what === "sent" && event.from === id && event.kind === "Heartbeat"))
     rules.set("heartbeat", `currentTerm ${after.term}`);
   const [was, is] = [before, after].map(({ progress }) => progress.find(({ peer }) => String(peer) === message?.from));

@@ -70,8 +70,6 @@ fn class(methods: &[Method], class: Class) -> String {
         });
         join(written, "\n")
     });
-    // `set` has another result than in the base class.
-    let ported = ported.replacen("@overload", "@overload  # type: ignore[override]", 1);
     let resumable = if matches!(class, Class::Async) {
         "from ... import _resumable\n"
     } else {

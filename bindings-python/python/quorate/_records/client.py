@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 from .. import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
-from .._pickles import own_classes, publish, set_state
+from .._pickles import set_state
 from .address import Address
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
@@ -226,6 +226,3 @@ ClientOutput: TypeAlias = (
     Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended | Event | CredentialsNeeded
 )
 """Any output of `Client.drain_all`, for annotations. Later releases may add to it."""
-
-
-publish("quorate.client", own_classes(globals()))

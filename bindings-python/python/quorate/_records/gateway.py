@@ -3,8 +3,6 @@
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from .._pickles import own_classes, publish
-
 
 @dataclass(frozen=True, slots=True)
 class Connect:  # {@core revision::gateway::Output::Connect}
@@ -37,6 +35,3 @@ class Close:  # {@core revision::gateway::Output::Close}
 
 
 GatewayOutput: TypeAlias = Connect | Send | Close
-
-
-publish("quorate.revision.gateway", own_classes(globals()))

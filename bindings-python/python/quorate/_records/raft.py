@@ -648,7 +648,7 @@ class Trace:  # {@members raft::Output::Trace}
     ...     match output:
     ...         case Trace("vote_requested", {"to": to, "term": term}):
     ...             print(to, term)
-    2 2
+    2 7000000002
     """
 
     kind: str

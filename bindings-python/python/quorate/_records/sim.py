@@ -96,8 +96,6 @@ class Settings(TypedDict, total=False):
     """Whether the state machine uses client sessions to detect repeated requests. Default true."""
     driver: Literal["prompt", "worst"]
     """Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default ``prompt``."""
-    rules: Literal[4, 3]
-    """The version of the simulation's rules. Default 4, the only one that runs the machines as drivers do."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,18 +252,21 @@ class Details(TypedDict, total=False):  # {@core quorate_simulator::Details}
     """The worker number that a client has claimed."""
 
 
-class Activity(TypedDict):
-    """What a simulated client of etcd does beside reading and writing. `kind` determines the other field."""
-
+class _ActivityKind(TypedDict):
     kind: Literal["idle", "waits", "stands", "holds", "claims", "worker", "watches", "proxy"]
     """It waits for the lock, stands for election, holds either, claims or has a worker number, watches, or is a proxy."""
-    token: NotRequired[int]
+
+
+class Activity(_ActivityKind, total=False):
+    """What a simulated client of etcd does beside reading and writing. `kind` determines the other field."""
+
+    token: int
     """The fencing token, for ``holds``."""
-    worker: NotRequired[int]
+    worker: int
     """The worker number, for ``worker``."""
-    revision: NotRequired[int | None]
+    revision: int | None
     """The revision of the last event that it has received, for ``watches``."""
-    watches: NotRequired[int]
+    watches: int
     """The number of watches that it serves, for ``proxy``."""
 
 
@@ -722,7 +723,8 @@ def again(script: str) -> World:
     reasons = [failure.text for failure in report.failures if failure.line]
     if reasons or (report.notice and report.ok):
         reasons += [report.notice] if report.notice else []
-        warnings.warn(f"the unpickled world may differ from the pickled one: {'; '.join(reasons)}", RuntimeWarning, stacklevel=2)
+        message = f"the unpickled world may differ from the pickled one: {'; '.join(reasons)}"
+        warnings.warn(message, RuntimeWarning, stacklevel=2)
     return world
 
 

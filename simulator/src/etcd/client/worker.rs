@@ -66,7 +66,7 @@ impl Client {
     pub(super) fn on_worker_output(&mut self, output: &Output, effects: &mut Effects) {
         match (output, self.number()) {
             (Output::Held { .. }, Some(number)) => {
-                self.emit("numbered", || details!(worker: u64::from(number)), effects)
+                self.emit("numbered", || details!(worker: u64::from(number)), effects);
             }
             _ => _ = self.parts.remove(&Part::Worker),
         }

@@ -9,7 +9,7 @@ use std::net::TcpStream;
 use std::process::Command;
 
 use quorate::cluster::bus::{Body, BusDecoder, Header, Message, MessageFlags, NodeFlags, NodeId, Ping, SlotSet};
-use quorate::cluster::{Address, key_slot, tag_for_slot};
+use quorate::cluster::{key_slot, tag_for_slot};
 use quorate_live::port;
 use quorate_live::sentinels::{Process, until};
 

@@ -31,7 +31,12 @@ async fn keys_leases_and_watches_work_over_json_and_grpc() -> Result<(), Error> 
         return Ok(());
     };
     use_keys_leases_and_watches(client(&server)).await?;
-    use_keys_leases_and_watches(Etcd::with_protocol(config(&server), None, Protocol::Grpc)?).await
+    use_keys_leases_and_watches(Etcd::with_protocol(
+        config(&server),
+        None,
+        quorate::revision::cluster::Protocol::Grpc,
+    )?)
+    .await
 }
 
 async fn use_keys_leases_and_watches(etcd: Etcd) -> Result<(), Error> {
@@ -188,7 +193,7 @@ async fn grpc_logs_in_with_a_password() -> Result<(), Error> {
     let with_password = |password: &str| {
         let mut config = config(&server);
         (config.user, config.password) = (Some("root".into()), Some(password.into()));
-        Etcd::with_protocol(config, None, Protocol::Grpc)
+        Etcd::with_protocol(config, None, quorate::revision::cluster::Protocol::Grpc)
     };
     let etcd = with_password("secret")?;
     etcd.call("/v3/auth/user/add", r#"{"name":"root","password":"secret"}"#)
@@ -227,7 +232,7 @@ async fn grpc_replaces_a_connection_that_the_network_has_dropped_silently() -> R
             });
         }
     });
-    let etcd = Etcd::with_protocol(config, None, Protocol::Grpc)?;
+    let etcd = Etcd::with_protocol(config, None, quorate::revision::cluster::Protocol::Grpc)?;
     etcd.put("a", "1").await?;
     drop_all.send_replace(());
     assert!(timeout(Duration::from_millis(300), etcd.get("a")).await.is_err());

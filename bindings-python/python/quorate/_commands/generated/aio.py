@@ -1594,7 +1594,7 @@ class PortedCommands(AsyncCommands[String]):
         reply: String | None = await self.call("GET", name)
         return reply
 
-    @overload  # type: ignore[override]
+    @overload
     async def set(
         self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,

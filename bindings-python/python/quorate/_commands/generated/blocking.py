@@ -1595,7 +1595,7 @@ class PortedCommands(BlockingCommands[String]):
         reply: String | None = self.call("GET", name)
         return reply
 
-    @overload  # type: ignore[override]
+    @overload
     def set(
         self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,

@@ -68,10 +68,10 @@ impl ClusterClient {
             }
             Incoming::Rejected(cause) => self.probe_failed(index, ProbeError::Failed(cause), true),
             Incoming::Exhausted(cause) | Incoming::NotSent(cause) => {
-                self.probe_failed(index, ProbeError::Failed(cause), false)
+                self.probe_failed(index, ProbeError::Failed(cause), false);
             }
             Incoming::Lost(cause) if self.members.has_answered => {
-                self.probe_failed(index, ProbeError::Failed(cause), false)
+                self.probe_failed(index, ProbeError::Failed(cause), false);
             }
             Incoming::Lost(cause) => self.probe_failed(index, ProbeError::BrokeAtStart(cause), false),
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
