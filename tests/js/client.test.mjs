@@ -10,7 +10,8 @@ const bytes = (text) => new TextEncoder().encode(text);
 function ready(url = "redis://10.0.0.1:7000", replies = {}) {
   const client = new Client(url, replies);
   client.submit(["PING"], 0);
-  assert.deepEqual(client.drainAll(), [{ kind: "connect", link: 1, host: "10.0.0.1", port: 7000, tls: url.startsWith("rediss") }]);
+  const options = { isSentinel: false, isUnix: false, keepaliveMs: 15_000, tlsName: "10.0.0.1" };
+  assert.deepEqual(client.drainAll(), [{ kind: "connect", link: 1, host: "10.0.0.1", port: 7000, tls: url.startsWith("rediss"), options }]);
   client.connected(1, 0);
   assert.match(text(client.drainAll()[0].bytes), /^\*2\r\n\$5\r\nHELLO/);
   client.received(1, bytes("%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n"), 0);

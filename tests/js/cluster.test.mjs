@@ -332,7 +332,6 @@ test("commands share connections, and are given up", () => {
   const [{ id, blocking }] = router.drain();
   assert.equal(blocking, true);
   router.cancel(waits);
-  assert.deepEqual(router.clone().drain(), []);
   assert.deepEqual(router.drain(), [{ kind: "close", id }]);
   assert.throws(() => router.cancel(waits), code("unknown_request"));
   router.lost(id, true, 0);

@@ -55,7 +55,7 @@ test("a misnamed or mistyped field of Stored is refused", () => {
       [{ ...disk, entries: [new Uint8Array(3)] }, /stored\.entries\[0\] must be an object/],
       [Promise.resolve(disk), /await a promise/],
     ]) {
-      assert.throws(() => new Class(CONFIG, stored), message);
+      assert.throws(() => new Class(CONFIG, stored, { groupId: undefined }), message);
     }
   }
   assert.equal(

@@ -18,7 +18,7 @@ for await (const message of messages) {
   const { channel }: Message = message;
   console.log(channel, count.toFixed(), all);
 }
-const stored: Promise<void> = redis.set("a", 1, { ex: 0.5 });
+const stored: Promise<"OK"> = redis.set("a", 1, { ex: 0.5 });
 const taken: string | null = await redis.set("a", 1, { NX: true, expiration: { type: "PX", value: 5 } });
 const hash: Record<string, string> = await redis.hGetAll("h");
 const [{ score } = { score: 0 }] = await redis.zRangeWithScores("z", 0, -1, { REV: true });
@@ -71,10 +71,9 @@ for await (const { payload } of await operated.subscribe("a")) console.log(paylo
 let growing = operated.multi().get("a");
 growing = growing.incr("n");
 const declared: [string, number] = await growing.exec();
-// @ts-expect-error A plain `set` gives nothing to test.
 if (!(await operated.set("a", 1))) console.log(declared);
 const ported = await createClient({ url: "redis://a" }).on("error", (error) => console.log(error.message)).connect();
 if (!(await ported.set("a", 1))) console.log(operated satisfies Redis);
 
 // Inference must not take the result of `set` for the type of the data.
-export const Cache: new (url: string) => { get(key: string): Promise<string | null>; set(key: string, value: string): Promise<void> } = Redis;
+export const Cache: new (url: string) => { get(key: string): Promise<string | null>; set(key: string, value: string): Promise<"OK"> } = Redis;

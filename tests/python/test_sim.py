@@ -449,6 +449,9 @@ def test_views_match_their_type_annotations() -> None:
     world.act("move-slot 0 2")
     assert world.until("open 2 != none")
     all_shown(world)
+    world.act("crash 3")
+    assert world.until("in-flight Fail * * > 0", 10 * SECOND)
+    all_shown(world)
     # Servers of these worlds have no disk to wait for.
     seen.update({("ServerView", "durable_at"), ("MemberView", "durable_at")})
     # Members of etcd show what any node of Raft does.

@@ -138,7 +138,7 @@ test("a teacher's tour shows the text that it has, and each mistake with its lin
     [question, /line 3: .*answer-is/],
     ["say en Hi\noption en A", /line 4: option must follow a question/],
   ])
-    assert.match(await openFile(page, `raft\n${steps}`), expected);
+    assert.match(await openFile(page, `raft\nseed 1\n${steps}`), expected);
   assert.match(await openFile(page, "say en Hi"), /first line must be/);
 });
 

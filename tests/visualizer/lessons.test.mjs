@@ -291,7 +291,7 @@ test("headlines are true of unusual groups", async () => {
   for (const [script, headline] of [
     [`${replaced};partition 1 | 2 | 3 4 5;timeout 3;until leader == 3;run 100ms`, "3 leaders. S3 has the latest term."],
     [`${replaced};crash 2;heal`, "S1 still leads, but too many others are in a later term."],
-    [`nodes 3;${elected};change 1 -1;run 200ms`, "S1 was removed, but still leads."],
+    [`nodes 3;${elected};change 1 -1;run 100ms`, "S1 was removed, but still leads."],
     [
       `nodes 3;spares 2;${elected};change 1 explicit +4 +5 -2 -3;run 300ms;crash 4;crash 5`,
       "No majority: 2 new members must reach each other, and 1 can.",

@@ -119,18 +119,20 @@ static void settle(cluster *it) {
             quorate_cluster_map *map = it->pids[node] > 0 ? view(it, node) : NULL;
             const quorate_cluster_map_node *nodes = NULL;
             quorate_cluster_coverage coverage = {0};
-            size_t count = 0, online = 0, at;
+            size_t count = 0, online = 0, replicas = 0, at;
             bool ok = false;
             quorate_cluster_map_nodes(map, &nodes, &count);
             quorate_cluster_map_coverage(map, &coverage);
             for (at = 0; at < count; at++) {
                 online += nodes[at].health == QUORATE_CLUSTER_ONLINE;
+                replicas += nodes[at].role == QUORATE_CLUSTER_REPLICA;
             }
             quorate_cluster_map_free(map);
             if (map != NULL) {
                 quorate_resp_value info = tell_words(it, &it->addresses[node], "CLUSTER", "INFO");
                 ok = info.len > 16 && memcmp(info.data, "cluster_state:ok", 16) == 0;
             }
+            ok = ok && replicas == NODES / 2;
             well += ok && online == NODES && coverage.assigned == QUORATE_CLUSTER_SLOTS && coverage.unserved == 0;
         }
         nanosleep(&pause, NULL);

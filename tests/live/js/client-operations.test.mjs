@@ -62,9 +62,9 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       await publish(30_000, 1);
       assert.equal(messages.missed, 0);
       for (let round = 0; round < 13; round += 1) await publish(10, 2 ** 20);
-      assert.equal(messages.missed, 20_130);
+      assert.equal(messages.missed, 30_002);
       assert.match((await warning)[0].message, /too far behind/);
-      await until("all are reported", () => events.reduce((sum, { count }) => sum + count, 0) === 20_130);
+      await until("all are reported", () => events.reduce((sum, { count }) => sum + count, 0) === 30_002);
     });
 
     test("a busy reader of queued messages lets replies arrive", async (t) => {

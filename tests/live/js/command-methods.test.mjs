@@ -164,12 +164,7 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
     }
     const peer = await createClient({ url: servers[3].url, RESP: 3 }).connect();
     try {
-      expected = await outcomes(servers[3].admin, async (method, parameters) => {
-        const result = await peer[method](...parameters);
-        // The one difference, which docs/clients/migrating.md lists.
-        const { NX, XX, GET, condition } = parameters[2] ?? {};
-        return method === "set" && !(NX || XX || GET || condition) ? undefined : result;
-      });
+      expected = await outcomes(servers[3].admin, (method, parameters) => peer[method](...parameters));
     } finally {
       peer.destroy();
     }

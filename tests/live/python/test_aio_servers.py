@@ -124,7 +124,7 @@ def test_client_survives_a_slot_migration_and_a_primary_failure(tmp_path: Path, 
 
             await go_on()
             to = await asyncio.to_thread(members.owner, SLOTS[1])
-            await asyncio.to_thread(members.run, members.steps_of(SLOTS[0], to, 1))
+            await asyncio.to_thread(members.move_slot, SLOTS[0], members.owner(SLOTS[0]), to)
             await go_on()
             assert sum(counter.unknown for counter in counters) == 0, "a slot on its way breaks no connection"
             for counter in counters:

@@ -98,7 +98,7 @@ def test_requests_succeed_during_slot_migrations_and_a_manual_failover(tmp_path:
             await traffic.go_on(5)
             to = await asyncio.to_thread(group.owner, thirds[1])
             for slot in (thirds[0], thirds[2]):
-                await asyncio.to_thread(group.run, group.steps_of(slot, to, 1))
+                await asyncio.to_thread(group.move_slot, slot, group.owner(slot), to)
                 await traffic.go_on(5)
             heir = await asyncio.to_thread(group.replica, thirds[1])
             await asyncio.to_thread(heir.tell, "CLUSTER", "FAILOVER")

@@ -113,8 +113,6 @@ def invoke(target: Any, case: Case) -> Any:
 
 def documented(case: Case, result: Any) -> Any:
     """Applies to redis-py's result the differences that docs/clients/migrating.md lists."""
-    if case.method == "set" and not {"nx", "xx", "get"} & set(case.options):
-        return None
     if case.method == "hrandfield" and case.options:
         return list(zip(result[::2], result[1::2], strict=True))
     if case.method in ("zrandmember", "zdiff") and case.arguments[-1] is True:
@@ -154,11 +152,11 @@ def test_every_method_of_the_table_is_called() -> None:
 @pytest.mark.parametrize("name", sorted(METHODS))
 def test_parameters_are_those_of_redis_py(name: str) -> None:
     ours, theirs = (list(inspect.signature(getattr(of, name)).parameters.values()) for of in (blocking.Redis, redis_py.Redis))
-    released = {"key": "name", "keys": "names"} if name in ("get", "set", "delete") else {}
+    own_names = {"key": "name", "keys": "names"} if name in ("get", "set", "delete") else {}
     for index, parameter in enumerate(ours):
         is_named = parameter.kind is parameter.KEYWORD_ONLY
         other = next(one for one in theirs if one.name == parameter.name) if is_named else theirs[index]
-        assert (released.get(parameter.name, parameter.name), parameter.default) == (other.name, other.default)
+        assert (own_names.get(parameter.name, parameter.name), parameter.default) == (other.name, other.default)
 
 
 def test_a_client_of_connect_takes_its_own_argument_names(redis: Any) -> None:

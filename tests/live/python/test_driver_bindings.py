@@ -101,8 +101,8 @@ def test_subscription_buffers_a_burst_and_logs_overflow(server, connect, caplog)
         assert messages.missed == 0
         for _ in range(13):
             publish(10, 1 << 20)
-        assert messages.missed == 20_130
-        eventually("it is logged", lambda: sum(record.event.count for record in caplog.records) == 20_130)
+        assert messages.missed == 30_002
+        eventually("it is logged", lambda: sum(record.event.count for record in caplog.records) == 30_002)
 
 
 def test_a_busy_asyncio_reader_of_queued_messages_lets_replies_arrive(server):

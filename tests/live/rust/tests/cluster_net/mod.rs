@@ -80,6 +80,20 @@ impl Cluster {
             .output()
             .expect("redis-cli runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+        until("three replicas that all nodes know", || {
+            let replicas = |address| {
+                view(address)
+                    .shards()
+                    .iter()
+                    .map(|shard| shard.replicas.len())
+                    .sum::<usize>()
+            };
+            cluster
+                .addresses
+                .iter()
+                .all(|address| replicas(address) == 3)
+                .then_some(())
+        });
         cluster.settled();
         cluster
     }
