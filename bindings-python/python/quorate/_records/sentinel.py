@@ -273,6 +273,8 @@ class CloseClient:  # {@core sentinel::Output::CloseClient}
 
     client: int
     """The client's ID."""
+    data: bytes = field(default=b"", repr=False)
+    """Always empty. Stored pickles have this field."""
 
 
 @dataclass(frozen=True, slots=True)
