@@ -66,6 +66,21 @@ fn the_end_of_an_earlier_releases_etcd_run_is_unknown() {
 }
 
 #[test]
+fn the_end_of_a_run_that_was_saved_without_a_stamp_is_unknown() {
+    let report = replay("raft\nseed 7\nat 1s crash 2\nat 1500ms#9 try heal\nat 2s");
+    assert!(report.is_ok() && report.notice.is_some_and(|notice| notice.contains("unknown")));
+    for written_by_hand in [
+        "raft",
+        "raft\nat 1s crash 2",
+        "raft\ncrash 2\nat 2s",
+        "raft\nat 1s crash 2\nrun 1s",
+    ] {
+        assert_eq!(replay(written_by_hand).notice, None, "{written_by_hand}");
+    }
+    assert_eq!(replay(&saved_run().0).notice, None);
+}
+
+#[test]
 fn the_settings_of_stored_scripts_are_read_and_have_no_effect() {
     let plain = replay("sentinel\nclients 1\nrun 3s");
     for setting in [

@@ -134,7 +134,7 @@ pub struct Details {
     /// The machine that has reported the failure of `peer`.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub informant: Option<u64>,
-    /// The machine that a redirect names.
+    /// The machine that a redirect or a correction names.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub target: Option<u64>,
     /// The client whose lease has ended.

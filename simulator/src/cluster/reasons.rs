@@ -58,6 +58,7 @@ pub(super) fn details_of(trace: &Trace) -> Box<Details> {
         | Trace::ConfigEpochChanged { epoch, .. } => details!(term: epoch),
         Trace::VoteRefused { reason, .. } => details!(reason: String::from(reason.code())),
         Trace::ElectionWon { epoch, votes } => details!(term: epoch, count: votes as u64),
+        Trace::UpdateSent { ref about, .. } => details!(target: machine(about)),
         Trace::SlotsMoved { epoch, count, .. } => details!(term: epoch, count: count as u64),
         _ => Box::default(),
     };

@@ -225,7 +225,7 @@ class Details(TypedDict, total=False):  # {@core quorate_simulator::Details}
     informant: int  # {@core}
     """The machine that has reported the failure of `peer`."""
     target: int  # {@core}
-    """The machine that a redirect names."""
+    """The machine that a redirect or a correction names."""
     client: int  # {@core}
     """The client whose lease has ended."""
     term: int  # {@core}

@@ -17,7 +17,7 @@ use crate::base::error::Error;
 use crate::base::time::{Time, parse_time, print_time};
 use crate::kinds::Kind;
 use crate::scene::action::Action;
-use stamp::{Checksum, EARLIER_RELEASE, End, Stamp, UNKNOWN_END, hash_mismatch};
+use stamp::{Checksum, EARLIER_RELEASE, End, Stamp, UNKNOWN_END, UNSTAMPED, hash_mismatch};
 
 /// The timeout of an `until` line that has none of its own.
 const DEFAULT_TIMEOUT: Time = 10_000_000;
@@ -83,6 +83,7 @@ pub(crate) struct Script {
     checksum: Checksum,
     /// Whether an earlier release has stamped the script, or the script names the rules of one.
     is_from_earlier_release: bool,
+    has_stamp: bool,
 }
 
 const TEXTS: [&str; 5] = ["title", "say", "question", "option", "answer-is"];
@@ -102,6 +103,7 @@ impl Script {
             checks_violations: false,
             checksum: Checksum::default(),
             is_from_earlier_release: false,
+            has_stamp: false,
         };
         for (line_number, line) in quorate::text::lines(text) {
             script.add_line(line, line_number).map_err(|error| match error {
@@ -123,6 +125,15 @@ impl Script {
         Ok(script)
     }
 
+    /// Returns whether the script has the form in which the first releases saved runs: each line has its time, and the
+    /// last has nothing else.
+    fn is_unstamped_run(&self) -> bool {
+        let mut lines = self.steps.chunk_by(|one, next| one.0 == next.0);
+        !self.has_stamp
+            && matches!(lines.next_back(), Some([(_, Step::At(..))]))
+            && lines.all(|steps| matches!(steps, [(_, Step::At(..)), _]))
+    }
+
     /// Parses a line, and the stamp that follows the time in the last line of a saved run.
     fn add_line(&mut self, line: &str, number: usize) -> Result<(), Error> {
         let is_end = |(moment, _): &(&str, &str)| matches!(words_of(moment)[..], ["at", _]);
@@ -134,6 +145,7 @@ impl Script {
         self.parse_line(moment, number)?;
         let stamp = stamp.split_once(" #").map_or(stamp, |(stamp, _)| stamp.trim_end());
         let stamp = Stamp::parse(stamp).map_err(|reason| Error::Script { line: number, reason })?;
+        self.has_stamp = true;
         self.is_from_earlier_release |= stamp.is_from_earlier_release();
         if stamp.covers(self.checksum) {
             self.steps.push((number, Step::Stamp(stamp)));
@@ -476,6 +488,7 @@ impl Run {
         let notice = match self.script.is_from_earlier_release {
             true if self.is_end_unknown => Some(UNKNOWN_END.into()),
             true if !failures.is_empty() => Some(EARLIER_RELEASE.into()),
+            _ if self.script.is_unstamped_run() => Some(UNSTAMPED.into()),
             _ => None,
         };
         Report {

@@ -20,6 +20,8 @@ pub(crate) const EARLIER_RELEASE: &str =
     "this script was saved by an earlier release, and the simulator's rules have changed since";
 pub(crate) const UNKNOWN_END: &str = "this script was saved by an earlier release, which hashed etcd's clients \
     differently, so it is unknown whether the run ends as it did then";
+pub(crate) const UNSTAMPED: &str = "this script has no final hash, so if an earlier release saved it, it is unknown \
+    whether the run ends as it did then";
 
 /// How the end of a replay compares with the end of the saved run.
 pub(crate) enum End {
