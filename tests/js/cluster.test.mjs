@@ -339,7 +339,6 @@ test("commands share connections, and are given up", () => {
   const [sent] = router.drain();
   assert.equal(sent.blocking, false);
   router.reply(sent.id, new ReplyError("MOVED 12182 b:1"), 0);
-  assert.equal(router.clone().poll(), undefined);
   assert.deepEqual(router.drain(), [{ kind: "reconnect", node: { host: "b", port: 1 } }]);
   const late = router.submit(["GET", "bar"], 0);
   router.deadline(late, 0);

@@ -591,7 +591,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
     const notices = html`
       ${mistakes[0] ? html`<div class="wrong mistakes" role="alert" tabindex="0">${mistakes.slice(0, MISTAKES).map((mistake) => html`<p><b>${w.line(mistake.line)}:</b> ${this.#describe(mistake)}</p>`)}</div>` : nothing}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
-      ${session.tour.notice ? html`<p class="hint earlier">${this.#describe({ code: "earlier_release", message: session.tour.notice })}</p>` : nothing}
+      ${session.tour.notice ? html`<p class="hint earlier" role="status">${this.#describe({ code: "earlier_release", message: session.tour.notice })}</p>` : nothing}
       ${session.tour.changed ? html`<p class="broken" role="note">${this.#describe({ code: "run_changed", message: session.tour.changed })}</p>` : nothing}`;
     if (session.isTold) {
       const answered = (right: boolean) => this.#announce("ql-answer", { tour: session.tour.name, right });

@@ -161,7 +161,7 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
 export const raft: KindOfWorld = {
   kind: "raft",
   // Just before its first election.
-  story: "raft\nseed 7\nstep-down-on-removal on\nat 120ms",
+  story: "raft\nseed 7\nstep-down-on-removal on\nrun 120ms",
   pace: 30_000,
   slow: 9_000,
   linger: 0,

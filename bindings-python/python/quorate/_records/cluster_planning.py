@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import typing  # noqa: F401  # `dataclass` fails if another thread is still loading it.
 from collections.abc import Sequence
 from dataclasses import dataclass
 
