@@ -71,8 +71,6 @@ pub(super) enum Impact {
     Watched,
 }
 
-impl Changes {}
-
 impl Deref for Changes {
     type Target = [Text];
 
