@@ -273,13 +273,15 @@ PRIVATE_MODULES = sorted(
 def test_names_in_stored_pickles_load_first(name: str) -> None:
     module, _, member = name.partition(".")
     run(f"""
-        import pickle, sys
+        import inspect, pickle, sys
         from unittest import mock
         pickled = b"cquorate.{module}\\n{member}\\np0\\n."
         import quorate
         with mock.patch.dict(sys.modules):
             loaded = pickle.loads(pickled)
         assert pickle.loads(pickled) is loaded
+        __import__(loaded.__module__)
+        assert "{member}" in inspect.getsource(loaded)
     """)
 
 
