@@ -1,20 +1,18 @@
 //! Benchmarks slot hashing against the CRC crates that cluster clients use.
 //!
-//! There are three tasks. `crc` is the checksum alone. `slot` finds the hash tag and computes the slot; each peer gets
+//! There are two tasks. `slot` finds the hash tag and computes the slot; each peer gets
 //! the tag scan that clients usually write. `batch` is `slot` for all keys in one Quorate call. There are many
 //! different keys, so the CPU can overlap their work as it does in a client.
 
 use std::hint::black_box;
 
-use crc::{CRC_16_XMODEM, Crc, NoTable, Table};
+use crc::{CRC_16_XMODEM, Crc, Table};
 use crc_fast::CrcAlgorithm::Crc16Xmodem;
-use quorate::cluster::crc16::{Kernel, checksum};
 use quorate::cluster::{key_slot, key_slots, key_slots_into};
 
 use crate::report::{Comparison, compare, line};
 use crate::workloads::{Keys, keys};
 
-static NO_TABLE: Crc<u16, NoTable> = Crc::<u16, NoTable>::new(&CRC_16_XMODEM);
 static TABLE_1: Crc<u16, Table<1>> = Crc::<u16, Table<1>>::new(&CRC_16_XMODEM);
 static TABLE_16: Crc<u16, Table<16>> = Crc::<u16, Table<16>>::new(&CRC_16_XMODEM);
 
@@ -24,11 +22,6 @@ pub(crate) fn run() {
             name: &name,
             keys: &keys,
         };
-        workload.crc("crc16 0.4", crc16::State::<crc16::XMODEM>::calculate);
-        workload.crc("crc 3.4 NoTable", |key| NO_TABLE.checksum(key));
-        workload.crc("crc 3.4 Table<1>", |key| TABLE_1.checksum(key));
-        workload.crc("crc 3.4 Table<16>", |key| TABLE_16.checksum(key));
-        workload.crc("crc-fast 1.10", |key| crc_fast::checksum(Crc16Xmodem, key) as u16);
         workload.slot("crc16 0.4", |key| {
             crc16::State::<crc16::XMODEM>::calculate(tag(key)) % 16384
         });
@@ -39,10 +32,6 @@ pub(crate) fn run() {
         });
         workload.slot("redis-protocol 6 redis_keyslot", redis_protocol::redis_keyslot);
         workload.limit();
-        // The fallbacks for CPUs that lack the best kernel's features.
-        for kernel in Kernel::available().filter(|&kernel| kernel != Kernel::best()) {
-            workload.kernel(kernel);
-        }
     }
 }
 
@@ -64,17 +53,6 @@ struct Workload<'a> {
 }
 
 impl Workload<'_> {
-    fn crc(&self, peer: &str, theirs: impl Fn(&[u8]) -> u16 + Copy) {
-        for key in self.keys {
-            assert_eq!(checksum(key), theirs(key), "{peer}");
-        }
-        self.line(
-            "crc",
-            peer,
-            &compare(self.keys.len(), || self.each(checksum), || self.each(theirs)),
-        );
-    }
-
     fn slot(&self, peer: &str, theirs: impl Fn(&[u8]) -> u16 + Copy) {
         let slots: Vec<u16> = self.keys.iter().map(|key| theirs(key)).collect();
         assert_eq!(
@@ -107,23 +85,6 @@ impl Workload<'_> {
             "slot",
             "limit: xor of the key's words",
             &compare(self.keys.len(), || self.each(key_slot), || self.each(read)),
-        );
-    }
-
-    fn kernel(&self, kernel: Kernel) {
-        let task = format!("slot by {}", kernel.name());
-        let ours = |key: &[u8]| kernel.key_checksum(key) % 16384;
-        let crc16 = |key: &[u8]| crc16::State::<crc16::XMODEM>::calculate(tag(key)) % 16384;
-        let table_16 = |key: &[u8]| TABLE_16.checksum(tag(key)) % 16384;
-        self.line(
-            &task,
-            "crc16 0.4",
-            &compare(self.keys.len(), || self.each(ours), || self.each(crc16)),
-        );
-        self.line(
-            &task,
-            "crc 3.4 Table<16>",
-            &compare(self.keys.len(), || self.each(ours), || self.each(table_16)),
         );
     }
 

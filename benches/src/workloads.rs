@@ -14,6 +14,8 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 /// A stream of replies.
 pub(crate) struct Replies {
     pub(crate) name: &'static str,
@@ -52,7 +54,7 @@ pub(crate) fn replies() -> Vec<Replies> {
 
 /// w7: keys and values of `SET`.
 pub(crate) fn commands() -> Vec<[String; 2]> {
-    let mut random = Random(7);
+    let mut random = Random::new(7);
     (0..100_000).map(|n| [format!("key:{n}"), random.text(64)]).collect()
 }
 
@@ -64,7 +66,7 @@ pub(crate) struct Keys {
 
 /// Returns sets of keys: of fixed lengths, of realistic mixed lengths, and with hash tags.
 pub(crate) fn keys() -> Vec<Keys> {
-    let mut random = Random(16);
+    let mut random = Random::new(16);
     let mut workloads = Vec::new();
     for len in [8, 16, 24, 32, 64, 256, 4096] {
         let keys = (0..(16_384 / len).clamp(4, 512))
@@ -112,7 +114,7 @@ pub(crate) struct ShardNodes {
 
 pub(crate) fn cluster() -> Cluster {
     const SHARDS: u16 = 100;
-    let mut random = Random(100);
+    let mut random = Random::new(100);
     let mut cluster = Cluster {
         nodes: Vec::new(),
         shards: format!("*{SHARDS}\r\n").into_bytes(),
@@ -195,7 +197,7 @@ pub(crate) fn write(dir: &Path) -> io::Result<()> {
 }
 
 fn bulks(count: usize, len: usize) -> Vec<u8> {
-    let mut random = Random(len as u64);
+    let mut random = Random::new(len as u64);
     let mut out = Vec::new();
     for _ in 0..count {
         push_bulk(&mut out, &random.text(len));
@@ -204,7 +206,7 @@ fn bulks(count: usize, len: usize) -> Vec<u8> {
 }
 
 fn integers(count: usize) -> Vec<u8> {
-    let mut random = Random(6);
+    let mut random = Random::new(6);
     let integer = |_| {
         let digits = 1 + random.below(18) as u32;
         format!(":{}\r\n", random.below(10u64.pow(digits)))
@@ -214,7 +216,7 @@ fn integers(count: usize) -> Vec<u8> {
 
 /// Generates `CLUSTER SHARDS` replies. Each shard has six slot ranges and four nodes, which makes 70 leaves.
 fn shards(replies: usize, shards: usize) -> Vec<u8> {
-    let mut random = Random(5);
+    let mut random = Random::new(5);
     let mut out = Vec::new();
     for _ in 0..replies {
         push(&mut out, format!("*{shards}\r\n"));
@@ -258,16 +260,17 @@ fn push_bulk(out: &mut Vec<u8>, text: &str) {
     push(out, format!("${}\r\n{text}\r\n", text.len()));
 }
 
-/// The SplitMix64 pseudorandom generator (Steele, Lea, Flood 2014).
-pub(crate) struct Random(pub(crate) u64);
+/// A seeded generator.
+pub(crate) struct Random(SplitMix64);
 
 impl Random {
+    pub(crate) fn new(seed: u64) -> Self {
+        Self(SplitMix64::seed_from_u64(seed))
+    }
+
     /// Returns a number below `end`. The slight modulo bias does not matter here.
     pub(crate) fn below(&mut self, end: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let z = (self.0 ^ self.0 >> 30).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let z = (z ^ z >> 27).wrapping_mul(0x94D0_49BB_1331_11EB);
-        (z ^ z >> 31) % end
+        self.0.next_u64() % end
     }
 
     /// Returns `len` random letters and digits.

@@ -68,19 +68,14 @@ mod added;
 pub mod client;
 #[cfg(feature = "resp")]
 pub mod cluster;
-#[doc(hidden)]
-pub mod collections;
 #[cfg(feature = "cluster")]
 mod command;
-#[cfg(feature = "serde")]
-mod de;
 #[cfg(feature = "revision")]
 mod etcd;
-mod fnv;
+#[doc(hidden)]
+pub mod hash;
 #[cfg(feature = "resp")]
 mod host;
-#[cfg(any(feature = "raft", feature = "grpc"))]
-mod protobuf;
 #[cfg(feature = "raft")]
 pub mod raft;
 mod random;

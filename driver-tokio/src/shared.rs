@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
-use std::hash::{BuildHasherDefault, Hasher};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Waker;
 
@@ -27,7 +26,7 @@ pub(crate) enum Phase {
 
 pub(crate) struct State {
     pub(crate) client: Client,
-    waiting: HashMap<u64, (oneshot::Sender<Reply>, Arguments), BuildHasherDefault<IdHasher>>,
+    waiting: HashMap<u64, (oneshot::Sender<Reply>, Arguments), foldhash::fast::FixedState>,
     /// Pipelines by their first request ID. A pipeline's IDs are consecutive.
     pipelines: BTreeMap<u64, Pipeline>,
     pub(crate) subscribers: Subscribers,
@@ -39,24 +38,6 @@ pub(crate) struct State {
     /// Wakes the driver.
     pub(crate) driver: Option<Waker>,
     pub(crate) phase: Phase,
-}
-
-/// Hashes request IDs. The client chooses them, so they need no protection from collisions.
-#[derive(Default)]
-struct IdHasher(u64);
-
-impl Hasher for IdHasher {
-    fn write(&mut self, bytes: &[u8]) {
-        bytes.iter().for_each(|byte| self.write_u64((*byte).into()));
-    }
-
-    fn write_u64(&mut self, id: u64) {
-        self.0 = (self.0 ^ id).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    }
-
-    fn finish(&self) -> u64 {
-        self.0
-    }
 }
 
 /// A pipeline whose replies are collected and returned together.

@@ -266,12 +266,6 @@ fn slot(case: &Case) -> Result<(), String> {
         .map(|key| cluster::key_slot(key).to_string())
         .collect();
     compare("key_slot", &case.result, &found)?;
-    let constant: Vec<String> = case
-        .input
-        .iter()
-        .map(|key| cluster::key_slot_const(key).to_string())
-        .collect();
-    compare("key_slot_const", &case.result, &constant)?;
     let batch: Vec<String> = cluster::key_slots(&case.input).iter().map(u16::to_string).collect();
     compare("key_slots", &case.result, &batch)
 }

@@ -1,4 +1,4 @@
-//! Slots: every kernel beside the `crc16` crate, tags beside the rule as the specification words it.
+//! Slots: the kernel beside the `crc16` crate, tags beside the rule as the specification words it.
 
 use crate::common;
 
@@ -6,10 +6,7 @@ use common::values::Dice;
 use crc16::{State, XMODEM};
 use proptest::collection::vec;
 use proptest::prelude::*;
-use quorate::cluster::crc16::{Kernel, checksum, checksum_const};
-use quorate::cluster::{
-    SLOTS, group_by_slot, hash_tag, key_slot, key_slot_const, key_slots, key_slots_into, tag_for_slot,
-};
+use quorate::cluster::{SLOTS, group_by_slot, hash_tag, key_slot, key_slots, key_slots_into, tag_for_slot};
 
 /// Between the first `{` and the first `}` after it, if there is something between them; else all.
 fn naive_tag(key: &[u8]) -> &[u8] {
@@ -35,55 +32,35 @@ fn any_key() -> impl Strategy<Value = Vec<u8>> {
 }
 
 #[test]
-fn every_kernel_is_correct_for_all_lengths_and_alignments() {
+fn slots_are_those_of_crc16_for_all_lengths_and_alignments() {
     let mut dice = Dice::new(1);
-    let bytes: Vec<u8> = (0..1200).map(|_| dice.below(256) as u8).collect();
-    let kernels: Vec<Kernel> = Kernel::available().collect();
-    println!("{:?}", kernels.iter().map(|kernel| kernel.name()).collect::<Vec<_>>());
-    for length in 0..1100 {
-        // All places for lengths of a few blocks of any kernel, one for those beyond.
-        let places = if length <= 300 { 0..17 } else { 3..4 };
-        for start in places {
-            let part = &bytes[start..start + length];
-            let expected = State::<XMODEM>::calculate(part);
-            for kernel in &kernels {
-                assert_eq!(
-                    kernel.checksum(part),
-                    expected,
-                    "{}: {length} bytes at {start}",
-                    kernel.name()
-                );
-            }
-            assert_eq!(checksum(part), expected);
+    let mut bytes: Vec<u8> = (0..100_020).map(|_| dice.below(256) as u8).collect();
+    // A hash tag would hide the rest of a key.
+    bytes
+        .iter_mut()
+        .filter(|byte| **byte == b'}')
+        .for_each(|byte| *byte = 0);
+    for length in (0..1100).chain([4095, 4096, 4097, 65_535, 65_536, 99_999]) {
+        for start in 0..17 {
+            let key = &bytes[start..start + length];
+            assert_eq!(key_slot(key), naive_slot(key), "{length} bytes at {start}");
         }
         // In a place of its own, so that a tool that watches memory sees a read past its end.
         let own: Box<[u8]> = bytes[..length].into();
-        assert_eq!(checksum(&own), checksum_const(&own), "{length}");
+        assert_eq!(key_slot(&own), naive_slot(&own), "{length}");
     }
 }
 
+/// The checksum is linear, so agreement on all one-bit keys of a length proves it for all keys of that length.
 #[test]
-fn every_kernel_is_right_for_long_keys() {
-    let bytes: Vec<u8> = (0..100_000_u32)
-        .map(|at| (at.wrapping_mul(2_654_435_761) >> 24) as u8)
-        .collect();
-    for length in [4095, 4096, 4097, 65_535, 65_536, 99_999] {
-        let expected = State::<XMODEM>::calculate(&bytes[..length]);
-        for kernel in Kernel::available() {
-            assert_eq!(
-                kernel.checksum(&bytes[..length]),
-                expected,
-                "{}: {length}",
-                kernel.name()
-            );
+fn slots_are_those_of_crc16_for_keys_with_one_bit() {
+    for length in 1..100 {
+        for bit in 0..length * 8 {
+            let mut key = vec![0; length];
+            key[bit / 8] = 0x80 >> (bit % 8);
+            assert_eq!(key_slot(&key), naive_slot(&key), "bit {bit} of {length} bytes");
         }
     }
-}
-
-#[test]
-fn the_slot_of_a_literal_is_a_constant() {
-    const SLOT: u16 = key_slot_const(b"{user1000}.following");
-    assert_eq!(SLOT, 3443);
 }
 
 #[test]
@@ -120,19 +97,12 @@ proptest! {
     fn tags_and_slots_match_a_naive_implementation(key in any_key()) {
         prop_assert_eq!(hash_tag(&key), naive_tag(&key));
         prop_assert_eq!(key_slot(&key), naive_slot(&key));
-        prop_assert_eq!(key_slot_const(&key), naive_slot(&key));
     }
 
     #[test]
     fn batch_hashing_matches_hashing_each_key(keys in vec(any_key(), 0..40)) {
         let expected: Vec<u16> = keys.iter().map(|key| naive_slot(key)).collect();
         prop_assert_eq!(&key_slots(&keys), &expected);
-        for kernel in Kernel::available() {
-            let mut sums = vec![0; keys.len()];
-            kernel.key_checksums(&keys, &mut sums);
-            let slots: Vec<u16> = sums.iter().map(|sum| sum % SLOTS).collect();
-            prop_assert_eq!(&slots, &expected, "{}", kernel.name());
-        }
         // A longer place is filled from its start; a shorter one is refused and left as it was.
         let mut longer = vec![7; keys.len() + 2];
         key_slots_into(&keys, &mut longer).expect("room for all");

@@ -4,6 +4,8 @@ use core::ffi::c_char;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use quorate::resp::{Batch, Decoder, Error, Limits};
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 use super::limits::quorate_resp_limits;
 use super::tape::{quorate_resp_token, write_tokens};
@@ -76,12 +78,9 @@ impl quorate_resp_decoder {
     }
 }
 
-/// Spreads consecutive numbers over the 64-bit range (the finaliser of SplitMix64).
+/// Spreads consecutive numbers over the 64-bit range.
 fn scatter(serial: u64) -> u64 {
-    let mut bits = serial.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    bits = (bits ^ bits >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-    bits ^ bits >> 31
+    SplitMix64::seed_from_u64(serial).next_u64()
 }
 
 fn status_of(error: &Error) -> quorate_status {

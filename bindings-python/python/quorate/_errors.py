@@ -294,9 +294,9 @@ class WireError(RaftError, ValueError):
 
     _fields = ("offset", "expected")
     offset: int
-    """The byte offset of the error, from the start of the message or of its malformed part."""
+    """The offset at which decoding stopped, or 0 if the bytes are well-formed but have an unknown type."""
     expected: str
-    """A description of the data expected at that offset."""
+    """A description of the expected data."""
 
 
 class StateError(RaftError, ValueError):

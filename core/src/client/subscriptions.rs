@@ -3,6 +3,7 @@
 //! In a cluster, each node publishes only its own keyspace events. So a subscription that can match them is repeated on
 //! every primary. Those connections deliver only such events, and the main one only the other messages.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
@@ -16,7 +17,6 @@ use super::context::Context;
 use super::reports::error::Error;
 use super::reports::events::{Event, EventKind, Level};
 use crate::cluster::{Address, ClusterNode, Health, NodeRole, SlotMap, key_slot};
-use crate::collections::SortedMap;
 use crate::command::{CommandName, is_node_local};
 use crate::resp::write_command;
 
@@ -62,7 +62,7 @@ pub(super) struct Subscriptions {
     wanted: Subscribed,
     node_local: Subscribed,
     /// Why subscriptions cannot be resumed.
-    errors: SortedMap<Subscription, Error>,
+    errors: BTreeMap<Subscription, Error>,
     /// Whether the main connection sends nothing, because its confirmation must follow those of the primaries.
     awaits_primaries: bool,
     refresh_at: u64,

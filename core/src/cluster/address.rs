@@ -8,7 +8,7 @@ use crate::text::number;
 
 /// A node's host and client port. The host is an IP address or a host name, without brackets.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Address {
     /// The IP address or host name.
     pub host: String,

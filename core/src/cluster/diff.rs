@@ -10,7 +10,7 @@ use super::map::{ClusterNode, Health, NodeRole, SlotMap};
 
 /// The reason why slots changed owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Why {
     /// A replica of the same shard was promoted.
     Failover,
@@ -24,7 +24,7 @@ pub enum Why {
 
 /// A difference between two slot maps. A node is identified by its ID, or by its address if it has no ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Change {
     /// A range of slots changed owner.

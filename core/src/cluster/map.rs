@@ -12,7 +12,7 @@ use super::{SLOTS, key_slot};
 
 /// A node's role in its shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum NodeRole {
     /// The node serves its shard's slots.
     Primary,
@@ -22,7 +22,7 @@ pub enum NodeRole {
 
 /// A node's health, as seen by the queried node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Health {
     /// No failure is reported for the node.
     Online,
@@ -36,7 +36,7 @@ pub enum Health {
 
 /// A cluster node, as described by `CLUSTER SLOTS`, `SHARDS` or `NODES`. `CLUSTER NODES` fills in the most fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ClusterNode {
     /// The node ID, 40 hex digits. Empty if the reply had none, as from servers before 4.0.
     pub id: String,
@@ -110,7 +110,7 @@ impl ClusterNode {
 
 /// A primary and its replicas, as indices into [`SlotMap::nodes`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Shard {
     /// The node index of the primary, if one is known.
     pub primary: Option<u16>,
@@ -120,7 +120,7 @@ pub struct Shard {
 
 /// A slot that the queried node is migrating or importing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct OpenSlot {
     /// The hash slot, from 0 to 16383.
     pub slot: u16,
@@ -132,7 +132,7 @@ pub struct OpenSlot {
 
 /// The direction of a slot migration, as seen by the queried node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum OpenWay {
     /// The queried node is the source (`MIGRATING`).
     Migrating,
@@ -142,7 +142,7 @@ pub enum OpenWay {
 
 /// A range of consecutive slots that one shard serves.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotRange {
     /// The range of slots, inclusive.
     pub slots: RangeInclusive<u16>,
@@ -152,7 +152,7 @@ pub struct SlotRange {
 
 /// A summary of which slots are assigned and served.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Coverage {
     /// The number of slots that are assigned to a shard.
     pub assigned: u16,
@@ -400,7 +400,7 @@ impl SlotMap {
 
 /// The serialized form of a map, with ranges instead of the table.
 #[cfg(feature = "serde")]
-#[derive(serde::Serialize, crate::de::Deserialize)]
+#[derive(serde::Serialize, serde::Deserialize)]
 struct Saved {
     nodes: Vec<ClusterNode>,
     shards: Vec<Shard>,

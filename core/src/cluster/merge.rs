@@ -1,12 +1,12 @@
 //! Combines several nodes' views into one slot map, by config epoch or by plurality vote.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::SLOTS;
 use super::address::Address;
 use super::map::{ClusterNode, NONE, NodeRole, Shard, SlotMap};
-use crate::collections::{SharedSort, SortedMap};
 
 /// The result of merging several nodes' views of a cluster.
 #[derive(Clone, Debug, Default)]
@@ -70,7 +70,7 @@ impl SlotMap {
     /// one at which a peer reaches it, because its own line may keep an earlier one.
     pub fn merge(views: &[Self]) -> Merged {
         let mut merged = Merged::default();
-        let mut nodes: SortedMap<String, (u16, u64)> = SortedMap::new();
+        let mut nodes: BTreeMap<String, (u16, u64)> = BTreeMap::new();
         for view in views {
             for node in view.nodes() {
                 let epoch = node.config_epoch.unwrap_or(0);
@@ -105,7 +105,7 @@ impl SlotMap {
             merge_slot(&mut merged, slot, views, &own_views, &nodes, &shards);
         }
         let mut open: Vec<_> = views.iter().flat_map(Self::open_slots).collect();
-        open.shared_sort_by_key(|open| (open.slot, open.way as u8, &open.peer));
+        open.sort_by_key(|open| (open.slot, open.way as u8, &open.peer));
         open.dedup();
         open.into_iter().for_each(|open| merged.map.add_open(open.clone()));
         merged
@@ -155,15 +155,15 @@ impl SlotMap {
 }
 
 /// The view and the config epoch of each node that was asked, by its index in the merged map.
-type OwnViews<'a> = SortedMap<u16, (&'a SlotMap, Option<u64>)>;
+type OwnViews<'a> = BTreeMap<u16, (&'a SlotMap, Option<u64>)>;
 
 fn own_line(view: &SlotMap) -> Option<&ClusterNode> {
     view.nodes().iter().find(|node| node.myself)
 }
 
 /// Replaces the address in a node's own line, if peers reach the node only at another.
-fn correct_addresses(map: &mut SlotMap, views: &[SlotMap], nodes: &SortedMap<String, (u16, u64)>) {
-    let mut reached = SortedMap::<u16, &ClusterNode>::new();
+fn correct_addresses(map: &mut SlotMap, views: &[SlotMap], nodes: &BTreeMap<String, (u16, u64)>) {
+    let mut reached = BTreeMap::<u16, &ClusterNode>::new();
     let lines = views.iter().flat_map(SlotMap::nodes);
     for line in lines.filter(|line| !line.myself && line.is_reached()) {
         if let Some(&(index, _)) = nodes.get(&line.name())
@@ -190,7 +190,7 @@ fn shape(view: &SlotMap) -> Shape {
         let mut replicas: Vec<Address> = shard
             .map(|shard| shard.replicas.iter().filter_map(|index| address(*index)).collect())
             .unwrap_or_default();
-        replicas.shared_sort();
+        replicas.sort();
         let primary = shard.and_then(|shard| shard.primary).and_then(address);
         (*range.slots.start(), *range.slots.end(), primary, replicas)
     });
@@ -199,10 +199,10 @@ fn shape(view: &SlotMap) -> Shape {
 
 /// Adds a shard for each node that is a primary in any view. Returns the shard indices by the primary's node index. A
 /// replica's primary is taken from the view in which the replica has the highest epoch.
-fn merge_shards(map: &mut SlotMap, views: &[SlotMap], nodes: &SortedMap<String, (u16, u64)>) -> SortedMap<u16, u16> {
+fn merge_shards(map: &mut SlotMap, views: &[SlotMap], nodes: &BTreeMap<String, (u16, u64)>) -> BTreeMap<u16, u16> {
     let index_of = |node: &ClusterNode| nodes.get(&node.name()).map(|(index, _)| *index);
     // A slot's owner may be a replica in the latest view, which no longer claims the slot. It still needs a shard.
-    let mut shards = SortedMap::new();
+    let mut shards = BTreeMap::new();
     for view in views {
         for shard in view.shards() {
             let primary = shard.primary.and_then(|primary| view.node(primary)).and_then(index_of);
@@ -217,7 +217,7 @@ fn merge_shards(map: &mut SlotMap, views: &[SlotMap], nodes: &SortedMap<String, 
             }
         }
     }
-    let mut primary_by_replica: SortedMap<u16, (u16, u64)> = SortedMap::new();
+    let mut primary_by_replica: BTreeMap<u16, (u16, u64)> = BTreeMap::new();
     for view in views {
         for shard in view.shards() {
             let Some(primary) = shard.primary.and_then(|primary| view.node(primary)).and_then(index_of) else {
@@ -250,8 +250,8 @@ fn merge_slot(
     slot: u16,
     views: &[SlotMap],
     own_views: &OwnViews<'_>,
-    nodes: &SortedMap<String, (u16, u64)>,
-    shards: &SortedMap<u16, u16>,
+    nodes: &BTreeMap<String, (u16, u64)>,
+    shards: &BTreeMap<u16, u16>,
 ) {
     let mut best: Option<(u64, u16)> = None;
     let (mut disputed, mut outdated) = (false, false);

@@ -20,8 +20,6 @@
 //!
 //! assert_eq!(cluster::key_slot(b"foo"), 12182);                                    // one key
 //! assert_eq!(cluster::hash_tag(b"{user1000}.following"), b"user1000");             // the hashed part
-//! const FOO: u16 = cluster::key_slot_const(b"foo");                                // a literal, at compile time
-//! assert_eq!(FOO, 12182);
 //!
 //! let keys = ["{a}1", "b", "{a}2"];
 //! assert_eq!(cluster::key_slots(&keys), [15495, 3300, 15495]);                     // many at once
@@ -37,7 +35,6 @@
 mod address;
 #[cfg(feature = "cluster")]
 pub mod bus;
-pub mod crc16;
 #[cfg(feature = "cluster")]
 mod diff;
 #[cfg(feature = "cluster")]
@@ -56,7 +53,6 @@ mod redirect;
 #[cfg(feature = "cluster")]
 mod routing;
 mod slots;
-mod tag;
 #[cfg(feature = "cluster")]
 mod topology;
 
@@ -84,9 +80,8 @@ pub use routing::{
 #[cfg(feature = "client")]
 pub(crate) use routing::{IDS_PER_COMMAND, scan_cursor, scan_restart_cursor};
 pub use slots::{
-    SLOTS, SlotGroups, SlotGroupsIter, SlotsError, group_by_slot, hash_tag, key_slot, key_slot_const, key_slots,
-    key_slots_into,
+    SLOTS, SlotGroups, SlotGroupsIter, SlotsError, Tag, UnknownSlot, group_by_slot, hash_tag, key_slot, key_slots,
+    key_slots_into, tag_for_slot,
 };
-pub use tag::{Tag, UnknownSlot, tag_for_slot};
 #[cfg(feature = "cluster")]
 pub use topology::{Reply, TopologyError};

@@ -8,7 +8,7 @@ use super::map::{ClusterNode, NodeRole, Shard, SlotMap};
 
 /// The change that a `MOVED` redirect made to a slot map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Moved {
     /// No change: the map already had this owner.

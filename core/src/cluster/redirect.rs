@@ -20,7 +20,7 @@ const SERVER_TEXTS: [&str; 8] = [
 
 /// An error reply that affects routing: a redirect, or a refusal that depends on the state of the node or cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Redirect {
     /// `MOVED`: the slot now belongs to another node. The slot map is stale.

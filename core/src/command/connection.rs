@@ -6,7 +6,7 @@ use super::Folded;
 
 /// The alternative to a command that is rejected because it would change the state of a shared connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Instead {
     /// `MULTI`, `EXEC`, `DISCARD`: submit the whole transaction in one call.
@@ -92,7 +92,7 @@ pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, In
 
 /// Whether a command blocks its connection, with its timeout in milliseconds. `None` means no timeout.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(crate) enum Waits {
     /// The command does not block.
     #[default]

@@ -51,7 +51,7 @@ access! {
 
 /// The position of a key among a command's arguments, and how the key is accessed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KeyPosition {
     /// The argument index. The command name is 0.
     pub index: u32,

@@ -158,7 +158,7 @@ pub enum FindKeys {
 
 /// The nodes that a command is sent to (the command tip `request_policy`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RequestPolicy {
     /// The node that serves the command's keys, or any node if it has no keys.
     Default,
@@ -174,7 +174,7 @@ pub enum RequestPolicy {
 
 /// The rule for combining the replies to a command that was sent to several nodes (the command tip `response_policy`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ResponsePolicy {
     /// Arrays are concatenated. If the command has keys, the values are put in the order of the keys.
     Default,

@@ -7,7 +7,7 @@ use super::saved::saved;
 
 /// The method that makes reads linearizable (§6.4 of the Raft dissertation).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReadOnly {
     /// The leader confirms its leadership with a quorum before it answers reads (ReadIndex).
     #[default]
@@ -20,7 +20,7 @@ pub enum ReadOnly {
 
 /// The settings of a Raft node. [`Config::new`] returns the defaults.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
     /// The node ID. Must not be 0, or one of the two reserved thread IDs, 2^64 - 1 and 2^64 - 2.
     pub id: NodeId,
@@ -173,7 +173,7 @@ pub enum ConfigError {
 /// does not begin with membership changes, with [`Error::InvalidMessage`](super::Error::InvalidMessage). No write holds
 /// that `conf_state`, so pass it again at each restart until there is a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stored {
     /// The last persisted hard state. Its commit index may lag. A commit index beyond the last entry is rejected,
     /// because it means that entries were lost.

@@ -11,7 +11,7 @@ use super::trace::{Trace, VoteRefusal};
 
 /// The type of an election campaign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Campaign {
     /// A pre-vote, to learn whether the node could win.
     PreElection,

@@ -15,7 +15,7 @@ use super::trace::{Trace, Tracer};
 
 /// The term and index that identify a log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct EntryId {
     /// The entry's term.
     pub term: u64,
@@ -563,7 +563,7 @@ impl Log {
 
 /// The durable, committed and applied positions of a Raft log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct LogSummary {
     /// The index of the last committed entry.
     pub committed: u64,

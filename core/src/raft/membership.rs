@@ -65,7 +65,7 @@ impl fmt::Display for IdSet {
 ///
 /// `Display` uses etcd's format.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
     /// The voters; in a joint configuration, those of the incoming half.
     pub incoming: IdSet,
@@ -203,7 +203,7 @@ impl MembershipError {
 /// # Ok::<(), MembershipError>(())
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Members {
     pub(super) config: Membership,
     /// Sorted by node ID.

@@ -28,7 +28,7 @@ macro_rules! numbered {
     ($(#[$meta:meta])* $name:ident { $($(#[$variant_meta:meta])* $variant:ident = $number:literal),+ $(,)? }) => {
         $(#[$meta])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+        #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[repr(u8)]
         pub enum $name {
             $($(#[$variant_meta])* $variant = $number),+
@@ -65,7 +65,7 @@ numbered! {
 
 /// An entry of the Raft log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
     /// The term of the leader that created the entry.
     pub term: u64,
@@ -233,7 +233,7 @@ impl fmt::Display for MessageKind {
 
 /// A Raft message. Fields that its kind does not use are 0, false or empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message {
     /// The message type.
     pub kind: MessageKind,
@@ -319,7 +319,7 @@ impl Message {
 /// The state that must be durable before any message that depends on it is sent ("persistent state", §5.1 of the Raft
 /// paper).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HardState {
     /// The latest term that the node has seen.
     pub term: u64,
@@ -338,7 +338,7 @@ impl HardState {
 
 /// The membership of a Raft group, in the form that snapshots store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct ConfState {
     /// The voters; in a joint configuration, those of the incoming half.
     pub voters: Vec<NodeId>,
@@ -362,7 +362,7 @@ impl ConfState {
 
 /// The log position and the membership of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SnapshotMetadata {
     /// The membership as of `index`.
     pub conf_state: ConfState,
@@ -374,7 +374,7 @@ pub struct SnapshotMetadata {
 
 /// A copy of the state machine's state, which replaces the log entries that produced it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Snapshot {
     /// The serialized state, in a format that the application defines.
     pub data: Data,
@@ -426,7 +426,7 @@ numbered! {
 
 /// The operation on one node within a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ConfChangeSingle {
     /// The operation to perform.
     pub kind: ConfChangeKind,
@@ -438,7 +438,7 @@ pub struct ConfChangeSingle {
 ///
 /// Python and JavaScript call this type `ConfChangeV1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ConfChange {
     /// The operation to perform.
     pub kind: ConfChangeKind,
@@ -452,7 +452,7 @@ pub struct ConfChange {
 
 /// A change of any number of members. An empty one leaves a joint configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ConfChangeV2 {
     /// The way in which the change uses joint consensus.
     pub transition: ConfChangeTransition,

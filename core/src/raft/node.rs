@@ -31,7 +31,7 @@ pub type Ticket = u64;
 
 /// An action for the driver to carry out, or an event from the Raft node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// A message to send to the member [`Message::to`]. It may be lost, delayed, duplicated or reordered.
@@ -95,7 +95,7 @@ pub enum Output {
 
 /// The immediate result of a proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Proposed {
     /// The proposal was appended to this leader's log at this term and index. It is committed if the entry later
     /// applied at that index has that term, and lost otherwise.
@@ -858,7 +858,7 @@ impl<'de> serde::Deserialize<'de> for Node {
 
 /// The status of a Raft node, for monitoring and tests.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Status {
     /// The node ID.
     pub id: NodeId,

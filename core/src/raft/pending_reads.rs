@@ -1,17 +1,16 @@
 //! The reads of a [`Node`](super::Node), from the request to their one `ReadReady` or `ReadLost`.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::message::{Data, NodeId};
 use super::read::ReadState;
 use super::saved::saved;
-use crate::collections::{SharedSort, SortedMap};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct PendingReads {
     /// The reads that were sent to the leader, by context.
-    forwarded: SortedMap<Data, Forwarded>,
+    forwarded: BTreeMap<Data, Forwarded>,
     /// The term and the ID of that leader.
     leader: Option<(u64, NodeId)>,
     /// The reads that wait for their index to be applied, sorted by it. Each has a number for the order of arrival.
@@ -88,7 +87,7 @@ impl PendingReads {
     pub(super) fn release(&mut self, applied: u64) -> impl DoubleEndedIterator<Item = ReadState> + use<> {
         let count = self.confirmed.partition_point(|(_, read)| read.index <= applied);
         let mut reads: Vec<_> = self.confirmed.drain(..count).collect();
-        reads.shared_sort_by_key(|(number, _)| *number);
+        reads.sort_by_key(|(number, _)| *number);
         if self.confirmed.is_empty() {
             self.next_number = 0;
         }

@@ -8,7 +8,7 @@ use super::step::LIMIT;
 
 /// The mode in which a leader replicates to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ProgressState {
     /// One append at a time, until the leader finds the last index at which the logs match.
     Probe,
@@ -20,7 +20,7 @@ pub enum ProgressState {
 
 /// The leader's view of replication to one member.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Progress {
     /// The highest index that the member is known to have (`matchIndex`).
     pub matched: u64,
@@ -211,7 +211,7 @@ impl fmt::Display for Progress {
 
 /// The limits on unacknowledged appends to one member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Window {
     pub(super) messages: usize,
     /// 0 for no limit.
@@ -220,7 +220,7 @@ pub(super) struct Window {
 
 /// The unacknowledged appends to one member, each as its last index and its payload size.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Inflights {
     window: Window,
     bytes: u64,

@@ -3,11 +3,10 @@
 use alloc::vec::Vec;
 
 use super::message::NodeId;
-use crate::collections::SharedSort;
 
 /// The result of a vote so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum VoteResult {
     /// Undecided: the result depends on outstanding votes.
     Pending,
@@ -66,7 +65,7 @@ pub fn majority_group_committed(voters: &[NodeId], acked: impl Fn(NodeId) -> Ack
         return (u64::MAX, true);
     }
     let mut acks: Vec<Acked> = voters.iter().map(|&voter| acked(voter)).collect();
-    acks.shared_sort_by_key(|ack| core::cmp::Reverse(ack.index));
+    acks.sort_by_key(|ack| core::cmp::Reverse(ack.index));
     let quorum = acks[majority(acks.len()) - 1];
     let mut group = quorum.group;
     let mut all_grouped = true;

@@ -14,7 +14,7 @@ use super::trace::Trace;
 
 /// A confirmed read, which may be served as soon as `index` is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadState {
     /// The leader's commit index when it handled the read.
     pub index: u64,

@@ -29,7 +29,7 @@ use super::wire;
 /// With asynchronous storage, only send the messages: those for the append and apply threads carry the writes and the
 /// entries to apply.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ready {
     /// The node's role and leader, if either changed.
     pub soft_state: Option<SoftState>,

@@ -5,15 +5,14 @@
 //! nothing depends on the platform.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::message::{Data, Snapshot};
 use super::state::Raft;
 use crate::added::Discarded;
-use crate::collections::SortedMap;
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 use crate::random::Random;
 
 /// The version of a state whose later fields all have their default value. It ends before them.
@@ -350,7 +349,7 @@ impl<T: Saved> Saved for VecDeque<T> {
     }
 }
 
-impl<K: Saved + Ord, V: Saved> Saved for SortedMap<K, V> {
+impl<K: Saved + Ord, V: Saved> Saved for BTreeMap<K, V> {
     fn save(&self, to: &mut impl Sink) {
         to.number(self.len() as u64);
         for (key, value) in self {

@@ -32,7 +32,7 @@ saved!(struct Wait { ticks, probe });
 
 /// The role of a Raft node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Role {
     /// A node that receives entries from a leader, or waits for one.
     #[default]
@@ -47,7 +47,7 @@ pub enum Role {
 
 /// A node's role and the leader that it knows of. This state is not persisted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SoftState {
     /// The leader's ID, or [`NONE`] (0) if no leader is known.
     pub lead: NodeId,

@@ -12,7 +12,7 @@ use super::state::Role;
 
 /// A diagnostic event from inside a Raft node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
@@ -227,7 +227,7 @@ pub enum Trace {
 
 /// The reason why a vote was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum VoteRefusal {
     /// The node already voted for another candidate in this term.
     VotedForAnother,
@@ -256,7 +256,7 @@ impl VoteRefusal {
 
 /// The reason why a membership change was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "field names are self-explanatory")]
 pub enum ConfChangeRefusal {
     /// An earlier membership change may not be applied yet.
@@ -289,7 +289,7 @@ impl ConfChangeRefusal {
 
 /// The reason why a proposal was dropped. It may be retried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Dropped {
     /// No leader is known.
     NoLeader,

@@ -10,7 +10,7 @@ use core::fmt;
 /// It grows as bytes arrive, up to its size. Redis 7 stores its backlog in blocks of 16 KiB or more and drops whole
 /// blocks, so a real server may keep up to one block more.
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Backlog {
     size: u64,
     /// The offset of the oldest byte, or of the next byte if the backlog is empty.

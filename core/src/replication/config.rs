@@ -8,7 +8,7 @@ use crate::secrets::debug_without_secrets;
 /// The settings of a replication [`Server`](super::Server). Names and defaults follow `redis.conf` of Redis 7.0. An
 /// empty string counts as unset.
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
     /// The port on which the server listens, which it reports to its primary. Default 6379.
     pub port: u16,

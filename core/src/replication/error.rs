@@ -96,7 +96,7 @@ impl Error {
 
 /// The reason why replication rejects a client's command. [`reply`](Self::reply) returns the server's error reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Refusal {
     /// The primary has fewer good replicas than `min-replicas-to-write` requires.

@@ -11,7 +11,7 @@ use crate::host::same_host;
 
 /// A failover in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Failover {
     /// The target replica, or `None` for the first one that catches up.
     to: Option<PrimaryAddress>,

@@ -9,7 +9,7 @@ use super::server::Server;
 
 /// The reply to `ROLE`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RoleReply {
     /// A primary's reply: `["master", offset, [[ip, port, offset], ..]]`.
     Primary {

@@ -2,12 +2,12 @@
 //!
 //! It is separate from the servers, because no single server can know what is lost.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::id::ReplicationId;
 use super::output::HistoryCause;
 use super::psync::History;
-use crate::collections::SortedMap;
 
 /// The ID of a server in a ledger. The caller chooses it.
 pub type ServerId = u64;
@@ -17,7 +17,7 @@ pub type WriteId = u64;
 
 /// The durability of an acknowledged write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum WriteStatus {
     /// More than one server has the write, and no server's history forked off before it.
     Replicated {
@@ -35,7 +35,7 @@ pub enum WriteStatus {
 
 /// The reason why an acknowledged write could still be lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Risk {
     /// Only one server has the write.
     OneCopy,
@@ -46,7 +46,7 @@ pub enum Risk {
 
 /// A group of acknowledged writes of one history that were lost at the same moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Loss {
     /// The replication ID under which the writes were made.
     pub history: ReplicationId,
@@ -76,7 +76,7 @@ impl Loss {
 
 /// The number of acknowledged writes, by status.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Counts {
     /// The total number of acknowledged writes.
     pub acknowledged: u64,
@@ -124,19 +124,19 @@ impl DuplicateWrite {
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ledger {
-    servers: SortedMap<ServerId, Position>,
-    forks: SortedMap<ReplicationId, Fork>,
+    servers: BTreeMap<ServerId, Position>,
+    forks: BTreeMap<ReplicationId, Fork>,
     /// The writes of each history, sorted by offset.
-    writes: SortedMap<ReplicationId, Vec<Entry>>,
+    writes: BTreeMap<ReplicationId, Vec<Entry>>,
     #[cfg_attr(feature = "serde", serde(rename = "places"))]
-    locations: SortedMap<WriteId, (ReplicationId, u64)>,
+    locations: BTreeMap<WriteId, (ReplicationId, u64)>,
     losses: Vec<Loss>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Position {
     id: ReplicationId,
     offset: u64,
@@ -144,7 +144,7 @@ struct Position {
 
 /// The point at which a history forked from its parent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Fork {
     parent: ReplicationId,
     /// The last offset that both share.
@@ -152,7 +152,7 @@ struct Fork {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Entry {
     offset: u64,
     write: WriteId,

@@ -10,7 +10,7 @@ use super::{ClientId, ReplicaId};
 
 /// An action that the caller must carry out for a replication server, or an event that it may observe.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     // ---- towards this server's replicas
@@ -120,7 +120,7 @@ pub enum Output {
 
 /// The reason why a server's replication ID changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HistoryCause {
     /// The server was promoted. It keeps its data, and the new history forks from the old one.
     Promoted,
@@ -135,7 +135,7 @@ pub enum HistoryCause {
 
 /// The framing of a snapshot on the wire.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Framing {
     /// A length prefix: `$`, the length in decimal and CR LF, followed by the snapshot.
     Length,
@@ -164,7 +164,7 @@ impl Framing {
 
 /// The queue of outputs that are not polled yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Outbox {
     pub(super) trace: bool,
     queue: VecDeque<Output>,

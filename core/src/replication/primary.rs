@@ -15,7 +15,7 @@ use crate::resp::write_command;
 
 /// The synchronization state of a replica, as its primary sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReplicaState {
     /// The connection has not sent `PSYNC` or `SYNC` yet, and may be an ordinary client.
     Handshake,
@@ -43,7 +43,7 @@ impl ReplicaState {
 
 /// A connected replica, as its primary sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Replica {
     /// The ID of the replica's connection.
     pub id: ReplicaId,
@@ -89,7 +89,7 @@ impl Replica {
 
 /// All replicas of a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Replicas {
     /// In the order in which they were attached.
     list: Vec<Replica>,
@@ -106,7 +106,7 @@ pub(super) struct Replicas {
 
 /// The snapshot in progress. There is at most one at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Snapshot {
     diskless: bool,
     taken: bool,

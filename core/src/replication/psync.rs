@@ -7,7 +7,7 @@ use super::id::ReplicationId;
 
 /// A server's position in the replication history: its replication IDs and offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct History {
     /// The current replication ID (`master_replid`).
     pub id: ReplicationId,
@@ -19,7 +19,7 @@ pub struct History {
 
 /// A server's previous replication ID, and the offset at which the current history forked from it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SecondId {
     /// The previous replication ID (`master_replid2`).
     pub id: ReplicationId,
@@ -45,7 +45,7 @@ impl History {
 
 /// The arguments of a replica's `PSYNC id offset` command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PsyncRequest {
     /// The replica's replication ID. Absent (`?`) to request a full resynchronization.
     pub id: Option<ReplicationId>,
@@ -86,7 +86,7 @@ impl PsyncRequest {
 
 /// The way in which a replica is resynchronized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Resync {
     /// A partial resynchronization: the replica receives the missing bytes from the backlog.
     Partial {
@@ -106,7 +106,7 @@ pub enum Resync {
 
 /// The reason why a replica needs a full resynchronization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
@@ -129,7 +129,7 @@ pub enum FullReason {
 
 /// The data that a replica loses in a full resynchronization: the bytes in its history that the primary does not have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Discarded {
     /// The replica loses nothing: it had no data, or the primary has all of it.
     Nothing,

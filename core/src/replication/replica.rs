@@ -18,7 +18,7 @@ const MAX_LINE: usize = 1_024;
 
 /// The address of a primary.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PrimaryAddress {
     /// The primary's IP address or hostname.
     pub host: String,
@@ -28,7 +28,7 @@ pub struct PrimaryAddress {
 
 /// The state of a replica's link to its primary (`repl_state`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum LinkState {
     /// The server has no primary.
     #[default]
@@ -75,7 +75,7 @@ impl LinkState {
 
 /// A replica's link to its primary.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
     pub(super) primary: Option<PrimaryAddress>,
     pub(super) state: LinkState,

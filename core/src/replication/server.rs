@@ -23,7 +23,7 @@ const CRON_MS: u64 = 1_000;
 
 /// The replication state that survives a restart in a snapshot (`repl-id` and `repl-offset` of an RDB file).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stored {
     /// The replication ID of the stored data.
     pub id: ReplicationId,
@@ -33,7 +33,7 @@ pub struct Stored {
 
 /// The kind of data access that a client's command needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Access {
     /// The command only reads data.
     Read,
@@ -43,7 +43,7 @@ pub enum Access {
 
 /// The replication logic of one Redis server, as a state machine without IO. See the [module](super) for the contract.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Server {
     pub(super) config: Config,
     pub(super) now_ms: u64,

@@ -13,7 +13,7 @@ const MARK: usize = 40;
 
 /// A snapshot transfer from the primary.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Transfer {
     history: Option<(ReplicationId, u64)>,
     end: Option<End>,
@@ -22,7 +22,7 @@ pub(super) struct Transfer {
 
 /// The way to detect the end of a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum End {
     /// The number of bytes that remain.
     Bytes(u64),

@@ -10,14 +10,14 @@ use super::trace::Trace;
 
 /// The clients that are blocked in `WAIT`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Waits {
     /// Newest first, as in the server's list. Replies are sent in this order.
     waiting: Vec<Wait>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Wait {
     client: ClientId,
     offset: u64,

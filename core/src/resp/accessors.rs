@@ -138,19 +138,7 @@ mod tests {
 
     /// Hashes with FNV-1a, which needs no dependency.
     fn fnv_hash(value: &Value) -> u64 {
-        struct Fnv(u64);
-        impl Hasher for Fnv {
-            fn finish(&self) -> u64 {
-                self.0
-            }
-
-            fn write(&mut self, bytes: &[u8]) {
-                for byte in bytes {
-                    self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-                }
-            }
-        }
-        let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
+        let mut hasher = fnv::FnvHasher::default();
         value.hash(&mut hasher);
         hasher.finish()
     }

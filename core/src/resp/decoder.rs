@@ -9,7 +9,7 @@ use super::push::{Moved, becomes_element, nested_pushes};
 use super::scan::{self, Caps, Item, Scan};
 use super::tape::{Kind, OPEN, RawToken, Tokens, wire_end};
 use super::view::View;
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 
 /// An incremental decoder for RESP2 and RESP3 replies. Input may be split at any byte. See the [module](super) for the
 /// contract.

@@ -11,7 +11,7 @@ use super::view::{Data, View};
 
 /// A version of the Redis protocol.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[repr(u8)]
 pub enum Protocol {
     /// RESP2, which every connection starts with: strings, errors, integers, arrays and nulls.

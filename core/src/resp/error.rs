@@ -6,7 +6,7 @@ use core::fmt;
 
 /// The kind of a RESP decoding error. Each has a stable [`code`](Self::code), which is the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ErrorKind {
     /// The byte is not a RESP type byte.
@@ -110,7 +110,7 @@ const EXCERPT: usize = 24;
 /// An error for input that is not valid RESP or exceeds a limit. It persists until
 /// [`Decoder::reset`](super::Decoder::reset).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Error {
     /// The kind of error.
     pub kind: ErrorKind,

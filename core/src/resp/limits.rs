@@ -13,7 +13,7 @@
 /// assert_eq!(limits.max_depth, Some(1024));
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Limits {
     /// The maximum nesting depth of aggregates, including attributes. Default 1,024, as in hiredis.
     pub max_depth: Option<u32>,

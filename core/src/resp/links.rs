@@ -1,9 +1,10 @@
 //! Reassembly of complete replies from several connections.
 
+use alloc::collections::BTreeMap;
+
 use super::decoder::Decoder;
 use super::error::Error;
 use super::value::Value;
-use crate::collections::SortedMap;
 
 /// One decoder per open connection, keyed by the machine's link ID. For drivers of machines that take complete replies,
 /// such as those of [`sentinel`](crate::sentinel).
@@ -21,7 +22,7 @@ use crate::collections::SortedMap;
 /// # Ok::<(), quorate::resp::NotTaken<()>>(())
 /// ```
 #[derive(Clone, Debug, Default)]
-pub struct Links(SortedMap<u64, Decoder>);
+pub struct Links(BTreeMap<u64, Decoder>);
 
 /// The reason why data from a connection was not processed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -89,7 +90,7 @@ impl serde::Serialize for Links {
 #[cfg(feature = "serde")]
 impl<'de> serde::Deserialize<'de> for Links {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let states: SortedMap<u64, super::State> = serde::Deserialize::deserialize(deserializer)?;
+        let states: BTreeMap<u64, super::State> = serde::Deserialize::deserialize(deserializer)?;
         let decoders = states.into_iter();
         Ok(Self(
             decoders

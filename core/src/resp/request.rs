@@ -13,14 +13,14 @@ use core::ops::Range;
 use super::error::CommitError;
 use super::inline::split_inline;
 use super::input::Input;
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 
 /// The limits on one request.
 ///
 /// `None` disables a limit. A whole request may take 1 GiB, like the server's `client-query-buffer-limit`, or twice
 /// `max_bulk` if that is more. Each argument counts for 16 bytes besides its encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct RequestLimits {
     /// The maximum number of arguments. Default 2^31 - 1, the server's own limit, which also caps any higher value.
     pub max_args: Option<u64>,
@@ -61,7 +61,7 @@ const UNAUTHENTICATED_BULK: u64 = 16_384;
 /// The kind of protocol error in a request. [`RequestError::code`] returns its code, which is the same in every
 /// binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RequestErrorKind {
     /// An inline request is longer than `max_line`.
@@ -93,7 +93,7 @@ pub enum RequestErrorKind {
 ///
 /// `Display` prints the server's own error text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct RequestError {
     /// The kind of error.
     pub kind: RequestErrorKind,
@@ -611,7 +611,7 @@ impl FusedIterator for Args<'_> {}
 
 /// The saved state of a request decoder. See [`RequestDecoder::state`] and [`RequestDecoder::from_state`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct RequestState {
     /// The decoder's limits, including whether the client is authenticated.
     pub limits: RequestLimits,

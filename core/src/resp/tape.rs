@@ -9,7 +9,7 @@ use super::decoder::Source;
 
 /// The RESP type of a token. The numbers are stable and the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[repr(u8)]
 #[non_exhaustive]
 pub enum Kind {
@@ -284,7 +284,7 @@ fn line_length(bytes: &[u8], position: usize) -> usize {
 
 /// A RESP token with its position and size on the wire, for protocol inspectors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Token {
     /// The token's RESP type.
     pub kind: Kind,

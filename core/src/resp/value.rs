@@ -16,7 +16,7 @@ use super::view::{Data, View};
 /// they have the same type and content. Maps must have the same order, and doubles are compared bit for bit, so `NaN`
 /// equals itself and `-0` differs from `0`. `Display` prints the canonical text that all languages share.
 #[non_exhaustive]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Value {
     /// A simple string, such as `OK`. It must not contain line breaks.
     SimpleString(Bytes),
@@ -59,7 +59,7 @@ pub enum Value {
 
 /// A value with its attributes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Attributed {
     /// The attributes, as key-value pairs in wire order.
     pub attributes: PairList,

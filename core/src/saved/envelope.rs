@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::InvalidState;
 use super::compact::{Reader, Writer};
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 
 /// The prefix of each format version, starting at 1. A version identifies the layout of the fields: see
 /// [`Added`](crate::added::Added).

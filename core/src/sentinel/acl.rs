@@ -1,6 +1,7 @@
 //! Users and their permissions (`acl.c`). A sentinel has no keys, so only command and channel rules have an effect.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,23 +10,22 @@ use super::config_file::{HIDDEN, format_line};
 use super::server::Sentinel;
 use super::syntax::{self, CATEGORIES, Command};
 use crate::added::Added;
-use crate::collections::SortedMap;
 use crate::text::glob;
 
 pub(super) const DEFAULT_USER: &str = "default";
 
 /// The access rules that [`Config`](super::Config) does not hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Acl {
     /// The default user is here only if it differs from what `requirepass` implies.
-    pub(super) users: SortedMap<String, User>,
+    pub(super) users: BTreeMap<String, User>,
     /// Whether `requirepass` came from a line, and so belongs to the persisted lines.
     pub(super) persists_requirepass: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct User {
     pub(super) is_enabled: bool,
     pub(super) has_nopass: bool,

@@ -1,6 +1,7 @@
 //! `AUTH`, the `ACL` command, and the check of each command against its client's permissions.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -11,7 +12,6 @@ use super::sentinel_command::integer;
 use super::server::{ClientId, Millis, Sentinel};
 use super::session::{array, bulk, bulks, text};
 use super::syntax::{self, CATEGORIES, Command};
-use crate::collections::SortedSet;
 use crate::resp::Value;
 
 /// The maximum number of `ACL LOG` entries, and of characters in each logged name.
@@ -19,7 +19,7 @@ const MAX_DENIALS: usize = 128;
 
 /// An entry of `ACL LOG`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Denial {
     reason: String,
     object: String,
@@ -101,7 +101,7 @@ impl Sentinel {
         let words: Vec<String> = args.iter().map(|arg| text(arg)).collect();
         let names = || {
             let names = self.acl.users.keys().map(String::as_str);
-            names.chain([DEFAULT_USER]).collect::<SortedSet<&str>>().into_iter()
+            names.chain([DEFAULT_USER]).collect::<BTreeSet<&str>>().into_iter()
         };
         match (subcommand, &words[..]) {
             ("whoami", _) => Ok(bulk(self.user_of(client).unwrap_or_default())),

@@ -8,7 +8,7 @@ use crate::host::{canonical_ip, same_host};
 
 /// The network address of a Redis server or a sentinel (`sentinelAddr`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Address {
     /// The host as given: an IP address, or a hostname if hostname resolution is enabled.
     pub host: String,

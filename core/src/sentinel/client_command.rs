@@ -1,6 +1,6 @@
 //! Client connections, and the `CLIENT` command.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,15 +12,14 @@ use super::sentinel_command::integer;
 use super::server::{ClientId, Millis, Output, Sentinel};
 use super::session::{array, bulk, bulks, text};
 use super::syntax;
-use crate::collections::SortedMap;
 use crate::resp::Value;
 
 const DEFAULT_MAX_CLIENTS: u32 = 10_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Connections {
-    pub(super) open: SortedMap<ClientId, Connection>,
+    pub(super) open: BTreeMap<ClientId, Connection>,
     /// `maxclients`, if a line has set it.
     pub(super) max_clients: Option<u32>,
     /// The entries of `ACL LOG`, newest first.
@@ -34,7 +33,7 @@ impl Connections {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Connection {
     /// The client's `host:port`. Empty unless the driver has reported it.
     address: String,

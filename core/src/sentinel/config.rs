@@ -7,12 +7,11 @@ use alloc::vec::Vec;
 
 use super::Millis;
 use super::error::Error;
-use crate::collections::SharedSort;
 use crate::secrets::debug_without_secrets;
 
 /// Settings of a [`Sentinel`](super::Sentinel).
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
     /// The sentinel's permanent run ID: 40 lower-case hexadecimal digits. A `sentinel myid` line overrides it.
     pub id: String,
@@ -115,7 +114,7 @@ impl Config {
         }
         self.timing.check()?;
         let mut names: Vec<&str> = self.masters.iter().map(|master| master.name.as_str()).collect();
-        names.shared_sort();
+        names.sort();
         if let Some(pair) = names.windows(2).find(|pair| pair[0] == pair[1]) {
             return Err(Error::Config(format!("two masters are named `{}`", pair[0])));
         }
@@ -130,7 +129,7 @@ pub(super) fn is_run_id(text: &str) -> bool {
 
 /// The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
     /// The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
@@ -147,7 +146,7 @@ pub enum Profile {
 
 /// Settings for one monitored master.
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MasterConfig {
     /// The master name, by which all sentinels and clients refer to it. It must not contain spaces or commas.
     pub name: String,
@@ -229,7 +228,7 @@ impl MasterConfig {
 
 /// Periods and timeouts in milliseconds. In Redis they are constants that only `SENTINEL DEBUG` can change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Timing {
     /// The maximum interval between PINGs to an instance (`ping-period`). Default 1,000 ms.
     pub ping: Millis,

@@ -1,14 +1,13 @@
 //! The syntax of `sentinel.conf`: its directives, those that the driver applies, and rewriting it in place.
 
 use alloc::borrow::ToOwned;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::sentinel_command::canonical_name;
-use crate::collections::{SharedSort, SortedMap};
 use crate::resp::split_inline;
 
 /// The text that replaces a secret.
@@ -155,7 +154,7 @@ pub fn rewrite_config(file: &[String], persisted: &[String]) -> Vec<String> {
         true => Some(Vec::from([text.to_owned()])),
         false => parse_line(0, text).ok()??.setting(),
     };
-    let mut unmatched = SortedMap::<Option<Vec<String>>, VecDeque<usize>>::new();
+    let mut unmatched = BTreeMap::<Option<Vec<String>>, VecDeque<usize>>::new();
     for (index, text) in persisted.iter().enumerate() {
         unmatched.entry(setting(text)).or_default().push_back(index);
     }
@@ -170,7 +169,7 @@ pub fn rewrite_config(file: &[String], persisted: &[String]) -> Vec<String> {
         }
     }
     let mut rest: Vec<usize> = unmatched.into_values().flatten().collect();
-    rest.shared_sort();
+    rest.sort();
     lines.extend(rest.into_iter().map(|index| persisted[index].clone()));
     lines
 }

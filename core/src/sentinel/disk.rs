@@ -5,25 +5,25 @@
 //! it cannot win until its own vote is. A newer config epoch for an unchanged address is saved with the next write;
 //! after a crash, the next hello brings it again.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::instance::InstanceKind;
 use super::link::PendingKind;
 use super::server::{ClientId, Item, LinkId, Millis, NEVER, Output, Sentinel, Ticket};
-use crate::collections::{SortedMap, SortedSet};
 use crate::resp::Value;
 
 /// The progress of writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Disk {
     /// The number of durable changes at the end of the last tick, if a write was outstanding then.
     blocked_at: Option<Ticket>,
     /// Whether the last write failed. The next tick retries it.
     has_failed: bool,
     /// The clients whose next reply confirms a change that is not durable yet, and that change.
-    pub(super) unsaved: SortedMap<ClientId, Ticket>,
+    pub(super) unsaved: BTreeMap<ClientId, Ticket>,
 }
 
 impl Sentinel {
@@ -89,7 +89,7 @@ impl Sentinel {
 
     /// Pauses the timers of each link that has no `PING` in flight, so that the instance is marked neither down nor up.
     fn pause_timers(&mut self, elapsed: Millis, now: Millis) {
-        let mut held = SortedMap::<LinkId, usize>::new();
+        let mut held = BTreeMap::<LinkId, usize>::new();
         for item in &self.outputs {
             if let Item::Output(Output::Send { link, .. }) = item {
                 *held.entry(*link).or_default() += 1;
@@ -127,7 +127,7 @@ impl Sentinel {
         let Some(barrier) = self.outputs.iter().position(is_barrier) else {
             return;
         };
-        let (mut blocked, mut kept) = (SortedSet::new(), Vec::new());
+        let (mut blocked, mut kept) = (BTreeSet::new(), Vec::new());
         for mut item in self.outputs.split_off(barrier) {
             if let Item::Reply { client, value, .. } = &mut item {
                 if !blocked.contains(client) && may_pass(*client, value) {

@@ -6,7 +6,7 @@ use super::{LinkId, ScriptId, Ticket};
 
 /// The reason why a sentinel rejected an input. Its state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// A setting is invalid or out of range.

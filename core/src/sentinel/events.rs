@@ -4,7 +4,7 @@ use alloc::string::String;
 
 /// An event as a real sentinel publishes it. The name of its kind is the channel, and its message is the payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Event {
     /// The type of the event, such as `+sdown`.
     pub kind: EventKind,
@@ -18,7 +18,7 @@ pub struct Event {
 
 /// The log level of an event. Warnings run the master's notification script, and debug events are not published.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Level {
     /// The debug level: logged, but not published.
@@ -39,7 +39,7 @@ macro_rules! kinds {
         /// Unless stated otherwise, a payload is `<type> <name> <ip> <port>`, followed by `@ <master> <ip> <port>` for
         /// replicas and sentinels. Script events describe the script instead.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+        #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[non_exhaustive]
         pub enum EventKind {
             $($(#[$doc])* #[cfg_attr(feature = "serde", serde(rename = $text))] $name,)*

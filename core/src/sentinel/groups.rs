@@ -12,7 +12,6 @@ use super::instance::{FailoverState, Flags, Group, Instance, InstanceKind, PeerS
 use super::link::Link;
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
-use crate::collections::SharedSort;
 
 /// The reason why an instance could not be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,7 +167,7 @@ impl Sentinel {
     pub(super) fn rename_replica(&mut self, index: usize) {
         self.instances[index].name = self.replica_name(&self.instances[index].address);
         let replicas = &mut self.groups[self.instances[index].group].replicas;
-        replicas.shared_sort_by_key(|index| &self.instances[*index].name);
+        replicas.sort_by_key(|index| &self.instances[*index].name);
         self.order_stale = true;
     }
 

@@ -10,7 +10,7 @@ use super::server::{Millis, NEVER};
 
 /// The kind of a monitored instance, according to the sentinel's configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum InstanceKind {
     /// A monitored master.
@@ -34,7 +34,7 @@ impl InstanceKind {
 
 /// The role that an instance reports in INFO.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Role {
     /// The instance reports `role:master`.
@@ -131,7 +131,7 @@ impl BitOrAssign for Flags {
 
 /// The stage of a failover that this sentinel runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum FailoverState {
     /// No failover is in progress.
@@ -168,7 +168,7 @@ impl FailoverState {
 
 /// A master with its replicas, its other sentinels and its failover state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Group {
     /// The settings. The current address is in the master instance, not here.
     pub(super) config: MasterConfig,
@@ -217,7 +217,7 @@ impl Group {
 
 /// A monitored process. It has a separate entry under each master that it belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {
     /// A unique number. Unlike the instance's index, it is never reused.
     pub(super) serial: u64,
@@ -264,7 +264,7 @@ impl Instance {
 
 /// A replica's state, mostly as reported in its INFO.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct ReplicaState {
     pub(super) priority: u32,
     pub(super) offset: u64,
@@ -279,7 +279,7 @@ pub(super) struct ReplicaState {
 
 /// The latest reports from another sentinel.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct PeerState {
     pub(super) last_hello: Millis,
     pub(super) last_down_reply: Millis,

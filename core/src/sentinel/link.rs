@@ -15,7 +15,7 @@ use crate::resp::{Bytes, Value};
 
 /// The purpose of a connection to a monitored instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum LinkKind {
     /// A connection for commands and their replies.
@@ -26,7 +26,7 @@ pub enum LinkKind {
 
 /// The connections to an instance (`instanceLink`). All entries for the same sentinel share one link across masters.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
     /// The number of instances that use this link, or 0 if the slot is free.
     pub(super) users: u32,
@@ -85,7 +85,7 @@ impl Link {
 
 /// A command awaiting its reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Pending {
     pub(super) kind: PendingKind,
     /// The index and serial number of the instance that it was sent for. They detect an instance removed since.
@@ -95,7 +95,7 @@ pub(super) struct Pending {
 
 /// The handler for a reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum PendingKind {
     Ping,
     Info,

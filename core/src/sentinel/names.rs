@@ -2,6 +2,7 @@
 //! the decision waits for the result.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -10,7 +11,6 @@ use super::groups::AddError;
 use super::hello_cache::HelloCache;
 use super::instance::InstanceKind;
 use super::server::{ClientId, Millis, NEVER, Output, Sentinel};
-use crate::collections::{SortedMap, SortedSet};
 use crate::host::{canonical_ip, is_ip, same_host};
 
 /// The time after which an unanswered lookup counts as failed.
@@ -26,11 +26,11 @@ type Command = Vec<Vec<u8>>;
 
 /// The lookups in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Lookups {
-    started: SortedMap<String, Millis>,
+    started: BTreeMap<String, Millis>,
     /// For each waiting client, the hostname that its first command needs, and its queued commands.
-    pub(super) waiting: SortedMap<ClientId, (String, Vec<Command>)>,
+    pub(super) waiting: BTreeMap<ClientId, (String, Vec<Command>)>,
 }
 
 impl Sentinel {
@@ -81,7 +81,7 @@ impl Sentinel {
 
     pub(super) fn look_up(&mut self, host: &str) {
         if self.names.len() > self.instances.len() + self.lookups.started.len() + MAX_UNUSED_NAMES {
-            let used: SortedSet<&String> = self.instances.iter().map(|instance| &instance.address.host).collect();
+            let used: BTreeSet<&String> = self.instances.iter().map(|instance| &instance.address.host).collect();
             self.names
                 .retain(|name, _| used.contains(name) || self.lookups.started.contains_key(name));
         }

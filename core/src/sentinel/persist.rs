@@ -1,6 +1,7 @@
 //! Writing the persisted configuration lines, and loading them.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,7 +13,6 @@ use super::events::EventKind;
 use super::groups::AddError;
 use super::sentinel_command::canonical_name;
 use super::server::{Millis, Sentinel};
-use crate::collections::{SharedSort, SortedSet};
 
 impl Sentinel {
     /// Returns the state that must survive a restart, as configuration file lines (`rewriteConfigSentinelOption`).
@@ -116,7 +116,7 @@ impl Sentinel {
         let mut directives = config_file::parse(lines)?;
         // Apply global options, then masters and users, then per-master settings, regardless of their order in the
         // file.
-        directives.shared_sort_by_key(|line| match line.words.len() {
+        directives.sort_by_key(|line| match line.words.len() {
             _ if line.is("monitor") || line.name() == "user" => 1,
             0..=3 => 0,
             _ => 2,
@@ -127,7 +127,7 @@ impl Sentinel {
         let removed = lines
             .iter()
             .filter_map(|line| line.trim_end().strip_prefix(REMOVED_MASTER));
-        let overridden: SortedSet<&str> = monitored.chain(removed).collect();
+        let overridden: BTreeSet<&str> = monitored.chain(removed).collect();
         for config in core::mem::take(&mut self.config.masters) {
             let (name, host) = (config.name.clone(), config.host.clone());
             if !overridden.contains(name.as_str()) {

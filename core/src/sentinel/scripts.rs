@@ -22,7 +22,7 @@ const MAX_TRIES: u32 = 10;
 
 /// The queued and running scripts, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Scripts {
     pub(super) queue: VecDeque<Script>,
     next: ScriptId,
@@ -35,7 +35,7 @@ impl Scripts {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Script {
     pub(super) argv: Vec<String>,
     pub(super) tries: u32,

@@ -1,6 +1,6 @@
 //! The [`Sentinel`] state machine: inputs are methods, and outputs are drained with [`Sentinel::poll`].
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -19,7 +19,6 @@ use super::scripts::Scripts;
 use super::session::Session;
 use super::trace::Trace;
 use crate::added::Added;
-use crate::collections::{SortedMap, SortedSet};
 use crate::random::Random;
 use crate::resp::{Bytes, Encoder, Protocol, Value};
 
@@ -43,7 +42,7 @@ pub(super) const NEVER: Millis = i64::MIN / 4;
 
 /// An action for the driver to carry out, or a notification for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// A request to open a connection. Commands for it follow immediately: buffer them until it is established. Report
@@ -129,7 +128,7 @@ pub enum Output {
 
 /// The exit status of a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ScriptExit {
     /// An exit with this code: 0 is success, 1 requests a retry, and any other code fails without a retry.
@@ -142,7 +141,7 @@ pub enum ScriptExit {
 
 /// A Redis Sentinel as a state machine without I/O. See the [module](super) for the contract.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sentinel {
     pub(super) config: Config,
     pub(super) current_epoch: u64,
@@ -174,9 +173,9 @@ pub struct Sentinel {
     pub(super) crash_after_election: bool,
     pub(super) crash_after_promotion: bool,
     pub(super) scripts: Scripts,
-    pub(super) clients: SortedMap<ClientId, Session>,
+    pub(super) clients: BTreeMap<ClientId, Session>,
     /// The hostnames that have been looked up, with their IP addresses if resolved.
-    pub(super) names: SortedMap<String, Option<String>>,
+    pub(super) names: BTreeMap<String, Option<String>>,
     #[cfg_attr(feature = "serde", serde(skip))]
     #[cfg_attr(feature = "serde", serde(rename = "heard"))]
     pub(super) hello_cache: HelloCache,
@@ -197,7 +196,7 @@ pub struct Sentinel {
     pub(super) disk: Added<Disk, 4>,
     /// The names of [`Config::masters`].
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) configured_masters: Added<SortedSet<String>, 4>,
+    pub(super) configured_masters: Added<BTreeSet<String>, 4>,
     /// The script paths that the driver reported as missing. The next command must not set them.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) missing_scripts: Added<Vec<String>, 4>,
@@ -208,7 +207,7 @@ pub struct Sentinel {
 
 /// An entry of the output queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Item {
     Output(Output),
     /// Later entries must wait until this change is durable.
@@ -257,7 +256,7 @@ impl Sentinel {
             crash_after_election: false,
             crash_after_promotion: false,
             scripts: Scripts::default(),
-            clients: SortedMap::new(),
+            clients: BTreeMap::new(),
             connections: Added::default(),
             acl: Added::default(),
             lookups: Added::default(),
@@ -265,7 +264,7 @@ impl Sentinel {
             configured_masters: Added::default(),
             missing_scripts: Added::default(),
             cpu_us: Added::default(),
-            names: SortedMap::new(),
+            names: BTreeMap::new(),
             hello_cache: HelloCache::default(),
             outputs: VecDeque::new(),
             changes: 0,

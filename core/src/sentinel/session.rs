@@ -1,23 +1,23 @@
 //! Client sessions: protocol version, authentication and subscriptions.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::events::{Event, Level};
 use super::server::{ClientId, Output, Sentinel};
-use crate::collections::SortedSet;
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
 
 /// Per-client state, kept only once it differs from the default.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Session {
     /// Whether the client has sent `HELLO 3`.
     pub(super) resp3: bool,
     pub(super) authenticated: bool,
-    pub(super) channels: SortedSet<Vec<u8>>,
-    pub(super) patterns: SortedSet<Vec<u8>>,
+    pub(super) channels: BTreeSet<Vec<u8>>,
+    pub(super) patterns: BTreeSet<Vec<u8>>,
 }
 
 impl Session {

@@ -10,7 +10,7 @@ use super::server::{Millis, NEVER, Sentinel};
 /// A snapshot of a sentinel's state. Timestamps are in milliseconds on the driver's clock, and are absent if the event
 /// has never happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Status {
     /// This sentinel's run ID.
     pub id: String,
@@ -24,7 +24,7 @@ pub struct Status {
 
 /// The state of a monitored master, with its replicas, its other sentinels and its failover.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MasterStatus {
     /// The master name.
     pub name: String,
@@ -74,7 +74,7 @@ pub struct MasterStatus {
 
 /// The state common to all monitored instances: masters, replicas and sentinels.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct InstanceStatus {
     /// The kind of instance, according to the sentinel's configuration.
     pub kind: InstanceKind,
@@ -110,7 +110,7 @@ pub struct InstanceStatus {
 
 /// The state of a monitored replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReplicaStatus {
     /// The replica's address, flags and liveness.
     pub instance: InstanceStatus,
@@ -130,7 +130,7 @@ pub struct ReplicaStatus {
 
 /// The state of another sentinel that monitors the same master.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SentinelStatus {
     /// The other sentinel's address, flags and liveness.
     pub instance: InstanceStatus,

@@ -8,7 +8,7 @@ use super::Millis;
 /// A diagnostic that explains one decision of a sentinel. Masters are identified by name, replicas by `host:port`, and
 /// sentinels by run ID. Times are in milliseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
@@ -80,7 +80,7 @@ pub enum Trace {
 
 /// The reason why an instance is subjectively down (`sentinelCheckSubjectivelyDown`). Times are in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "the field names are self-explanatory")]
 pub enum DownReason {
     /// The instance has given no valid PING reply for longer than the limit.
@@ -93,7 +93,7 @@ pub enum DownReason {
 
 /// The reason why a replica is not eligible for promotion (`sentinelSelectSlave`). Times are in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "the field names are self-explanatory")]
 pub enum ReplicaRefusal {
     /// The replica is down.
@@ -113,7 +113,7 @@ pub enum ReplicaRefusal {
 
 /// The reason why reconfiguring a misconfigured replica is postponed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RepairDelay {
     /// The master is down, does not report the master role, or has no recent INFO reply.
     MasterNotSane,
@@ -127,7 +127,7 @@ pub enum RepairDelay {
 
 /// The reason why a hello message was ignored (`sentinelProcessHelloMessage`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HelloRefusal {
     /// The hello came from this sentinel itself.
     Own,

@@ -1,6 +1,7 @@
 //! Leader election: querying other sentinels, voting and counting votes.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -11,7 +12,6 @@ use super::instance::{FailoverState, Flags};
 use super::link::PendingKind;
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
-use crate::collections::SortedMap;
 use crate::resp::{Bytes, Value};
 
 /// The range of the random delay that spreads out failover starts, in milliseconds.
@@ -165,7 +165,7 @@ impl Sentinel {
             Profile::Strict => epoch,
         };
         let state = &self.groups[group];
-        let mut votes: SortedMap<String, u32> = SortedMap::new();
+        let mut votes: BTreeMap<String, u32> = BTreeMap::new();
         for &index in &state.sentinels {
             let peer = &self.instances[index].peer;
             if let Some(leader) = &peer.leader
@@ -174,7 +174,7 @@ impl Sentinel {
                 *votes.entry(leader.clone()).or_insert(0) += 1;
             }
         }
-        let most = |votes: &SortedMap<String, u32>| -> Option<(String, u32)> {
+        let most = |votes: &BTreeMap<String, u32>| -> Option<(String, u32)> {
             let mut winner: Option<(&String, u32)> = None;
             for (run_id, &count) in votes.iter() {
                 // On a tie, the first candidate wins.

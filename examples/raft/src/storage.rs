@@ -16,7 +16,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use quorate::cluster::crc16::checksum;
+use crc16::{State, XMODEM};
 use quorate::raft::{Entry, HardState, NodeId, Snapshot, Stored, wire};
 
 const CHECKSUM: usize = 2;
@@ -132,7 +132,7 @@ fn next_frame(bytes: &[u8]) -> Option<(u8, &[u8])> {
     let header = bytes.get(..HEADER)?;
     let length = u32::from_be_bytes(header[CHECKSUM..CHECKSUM + 4].try_into().ok()?);
     let end = HEADER.checked_add(usize::try_from(length).ok()?)?;
-    let sum = checksum(bytes.get(CHECKSUM..end)?);
+    let sum = State::<XMODEM>::calculate(bytes.get(CHECKSUM..end)?);
     // A crash can leave zeros at the end of the file. Their checksum is valid, but kind 0 is not.
     let complete = sum.to_be_bytes() == header[..CHECKSUM] && header[HEADER - 1] != 0;
     complete.then(|| (header[HEADER - 1], &bytes[HEADER..end]))
@@ -157,7 +157,7 @@ impl Record {
         out.extend_from_slice(&length.to_be_bytes());
         out.push(kind);
         out.extend_from_slice(&payload);
-        let sum = checksum(&out[start + CHECKSUM..]);
+        let sum = State::<XMODEM>::calculate(&out[start + CHECKSUM..]);
         out[start..start + CHECKSUM].copy_from_slice(&sum.to_be_bytes());
         Ok(())
     }

@@ -1,46 +1,11 @@
-//! 64-bit FNV-1a, as in the core's state hashes. It is the same on every platform, and not cryptographic.
+//! The hash of a run, and the forms of values in it. They are the same on every platform.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Hasher(u64);
-
-impl Hasher {
-    pub(crate) fn new() -> Self {
-        Self(0xcbf2_9ce4_8422_2325)
-    }
-
-    pub(crate) fn u64(&mut self, value: u64) {
-        self.raw(&value.to_le_bytes());
-    }
-
-    /// Hashes the length first, so that the boundary between two fields affects the hash.
-    pub(crate) fn bytes(&mut self, bytes: &[u8]) {
-        self.u64(bytes.len() as u64);
-        self.raw(bytes);
-    }
-
-    pub(crate) fn finish(self) -> u64 {
-        self.0
-    }
-
-    fn raw(&mut self, bytes: &[u8]) {
-        for &byte in bytes {
-            self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-        }
-    }
-}
-
-/// Hashes formatted text.
-impl fmt::Write for Hasher {
-    fn write_str(&mut self, text: &str) -> fmt::Result {
-        self.raw(text.as_bytes());
-        Ok(())
-    }
-}
+pub(crate) use quorate::hash::StateHasher as Hasher;
 
 /// Writes an option as `Some(value)` or `None`. Run hashes must not depend on `Debug`, whose text may change.
 pub(crate) fn optional(value: Option<impl fmt::Display>) -> String {

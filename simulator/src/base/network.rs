@@ -6,12 +6,10 @@
 //! Every message consumes the same number of random draws whatever the settings, so that changing a setting disturbs
 //! the run as little as possible.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
-
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 
 use super::config::Config;
 use super::message_kind::MessageKind;
@@ -180,9 +178,9 @@ pub(crate) struct Network {
     random: Random,
     next: u64,
     flights: SequenceMap<Flight>,
-    cuts: SortedSet<(Address, Address)>,
-    slow: SortedMap<Address, Time>,
-    rules: SortedMap<(Option<MessageKind>, Address, Address), Rule>,
+    cuts: BTreeSet<(Address, Address)>,
+    slow: BTreeMap<Address, Time>,
+    rules: BTreeMap<(Option<MessageKind>, Address, Address), Rule>,
     /// Whether any message was ever duplicated. If so, the refusal of one copy proves nothing about the other.
     duplicated: bool,
     /// The number of messages sent, indexed by kind.
@@ -214,9 +212,9 @@ impl Network {
             random: Random::new(seed, 1),
             next: 1,
             flights: SequenceMap::new(),
-            cuts: SortedSet::new(),
-            slow: SortedMap::new(),
-            rules: SortedMap::new(),
+            cuts: BTreeSet::new(),
+            slow: BTreeMap::new(),
+            rules: BTreeMap::new(),
             duplicated: false,
             sent: Vec::new(),
             stream_tails: BTreeMap::new(),
@@ -231,7 +229,7 @@ impl Network {
             self.sent.resize(index + 1, 0);
         }
         self.sent[index] += 1;
-        let mut random = self.random;
+        let mut random = self.random.clone();
         let lost = random.chance(config.loss);
         let twice = random.chance(config.duplicates);
         let late = random.chance(config.reordering);
@@ -371,7 +369,7 @@ impl Network {
             late.then_some((stream_id(connection, flight.from, flight.to), id))
         });
         let mut late: Vec<(StreamId, u64)> = late.collect();
-        late.shared_sort();
+        late.sort();
         late.into_iter().map(|(_, id)| id).collect()
     }
 

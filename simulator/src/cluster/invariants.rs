@@ -1,9 +1,9 @@
 //! The invariants of cluster members and acknowledged writes.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use quorate::cluster::bus::{NodeFlags, SlotSet};
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::{History, HistoryCause};
 
 use super::Fact;
@@ -36,15 +36,15 @@ pub(crate) struct Checker {
     tracker: WriteTracker,
     keys: KeyLedger,
     /// The slots that each machine last claimed, by config epoch.
-    claims: SortedMap<u64, Vec<(u64, SlotSet)>>,
+    claims: BTreeMap<u64, Vec<(u64, SlotSet)>>,
     /// The (node, epoch) pairs of config epochs that were taken without an election.
-    taken: SortedSet<(u64, u64)>,
+    taken: BTreeSet<(u64, u64)>,
     /// The election winner of each epoch.
-    winners: SortedMap<u64, u64>,
+    winners: BTreeMap<u64, u64>,
     /// The candidate that received each vote, by (voter, epoch).
-    votes: SortedMap<(u64, u64), u64>,
+    votes: BTreeMap<(u64, u64), u64>,
     /// When each slot was last seen migrating.
-    open: SortedMap<u16, Time>,
+    open: BTreeMap<u16, Time>,
     /// The first violation of each invariant.
     violations: Violations,
 }
@@ -55,11 +55,11 @@ impl Checker {
             config: config.clone(),
             tracker: WriteTracker::default(),
             keys: KeyLedger::new(config.node_timeout),
-            claims: SortedMap::new(),
-            taken: SortedSet::new(),
-            winners: SortedMap::new(),
-            votes: SortedMap::new(),
-            open: SortedMap::new(),
+            claims: BTreeMap::new(),
+            taken: BTreeSet::new(),
+            winners: BTreeMap::new(),
+            votes: BTreeMap::new(),
+            open: BTreeMap::new(),
             violations: Violations::default(),
         }
     }

@@ -4,9 +4,10 @@
 //! Redis' own loss, unless a claim has demoted the server. That is checked here, as are a deletion for a newer
 //! owner, and the operation's `DEL`. At the end, convergence requires that no master hides a key.
 
+use alloc::collections::BTreeMap;
+
 use quorate::cluster::bus::SlotSet;
 use quorate::cluster::key_slot;
-use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
 
 use super::member::Member;
@@ -21,9 +22,9 @@ pub(super) struct KeyLedger {
     /// The longest time from a survey to its claim.
     margin: Time,
     /// When each machine last started or changed its role.
-    role_changes: SortedMap<u64, Time>,
+    role_changes: BTreeMap<u64, Time>,
     /// When the operation last sent a claim to each slot.
-    claims: SortedMap<u16, Time>,
+    claims: BTreeMap<u16, Time>,
 }
 
 /// The machines at one moment.

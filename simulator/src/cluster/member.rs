@@ -2,7 +2,7 @@
 //! keys and replication.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt::Write as _;
@@ -10,7 +10,6 @@ use core::fmt::Write as _;
 use quorate::cluster::bus::{NodeFlags, NodeId, SlotSet};
 use quorate::cluster::key_slot;
 use quorate::cluster::node::{ClusterState, Error as NodeError, LinkId, Node, Output, ReplicationLink, Trace};
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::resp::{Bytes, Value};
 
 use super::administrator::commands::{Watch, deleted};
@@ -40,12 +39,12 @@ type Waiting = (Address, u64, Vec<Bytes>);
 pub(super) struct Process {
     pub(super) node: Node,
     /// The bus connections, by link ID. `link_ids` is the reverse map.
-    links: SortedMap<LinkId, (u64, Address)>,
-    link_ids: SortedMap<u64, LinkId>,
+    links: BTreeMap<LinkId, (u64, Address)>,
+    link_ids: BTreeMap<u64, LinkId>,
     /// The connections whose last command was `ASKING`, and those in `READONLY` mode.
-    pub(super) asking: SortedSet<u64>,
-    pub(super) readonly: SortedSet<u64>,
-    pub(super) watches: SortedMap<u64, Watch>,
+    pub(super) asking: BTreeSet<u64>,
+    pub(super) readonly: BTreeSet<u64>,
+    pub(super) watches: BTreeMap<u64, Watch>,
     /// The end of the write pause that lets a replica catch up, on the server's clock.
     paused: Option<u64>,
     pub(super) waiting: VecDeque<Waiting>,
@@ -54,7 +53,7 @@ pub(super) struct Process {
     /// The replication offset and link state last reported to the node.
     replication: Option<(u64, ReplicationLink)>,
     /// The key counts last reported to the node, by slot.
-    keys: SortedMap<u16, u64>,
+    keys: BTreeMap<u16, u64>,
 }
 
 #[derive(Clone, Debug)]
@@ -68,7 +67,7 @@ pub(crate) struct Member {
     starts: u64,
     pub(super) connection_ids: ConnectionIds,
     /// The number of emitted events, by channel.
-    event_count: SortedMap<&'static str, u64>,
+    event_count: BTreeMap<&'static str, u64>,
     /// The last reply to an operator's command.
     pub(super) reply: String,
     pub(super) last_heard: LastHeard,
@@ -100,7 +99,7 @@ impl Member {
             name: name(id, 0),
             starts: 0,
             connection_ids: ConnectionIds::of(Address::Node(id)).second_range(),
-            event_count: SortedMap::new(),
+            event_count: BTreeMap::new(),
             reply: String::new(),
             last_heard: LastHeard::new(config.machines()),
             ticked: 0,
@@ -170,16 +169,16 @@ impl Member {
         self.running_since = now;
         self.process = Some(Process {
             node,
-            links: SortedMap::new(),
-            link_ids: SortedMap::new(),
-            asking: SortedSet::new(),
-            readonly: SortedSet::new(),
-            watches: SortedMap::new(),
+            links: BTreeMap::new(),
+            link_ids: BTreeMap::new(),
+            asking: BTreeSet::new(),
+            readonly: BTreeSet::new(),
+            watches: BTreeMap::new(),
             paused: None,
             waiting: VecDeque::new(),
             migration: None,
             replication: None,
-            keys: SortedMap::new(),
+            keys: BTreeMap::new(),
         });
         self.process_outputs(redis, now, effects);
         Ok(())
@@ -416,7 +415,7 @@ impl Member {
 
     /// Executes the queued commands in order. Skips blocked commands and later ones on the same connection.
     fn serve(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
-        let mut held: SortedSet<u64> = SortedSet::new();
+        let mut held: BTreeSet<u64> = BTreeSet::new();
         let mut index = 0;
         while let Some(process) = &mut self.process {
             let Some((_, connection, argv)) = process.waiting.get(index) else {
@@ -734,9 +733,9 @@ impl Member {
 /// Describes a difference between a restored node's table and its `nodes.conf`. Ping times and link states are ignored.
 fn misread(file: &str, node: &Node) -> Option<String> {
     let text = node.nodes_text();
-    let known: SortedSet<Vec<&str>> = text.lines().map(stable_fields).collect();
+    let known: BTreeSet<Vec<&str>> = text.lines().map(stable_fields).collect();
     let lines = file.lines().filter(|line| !line.starts_with("vars"));
-    let written: SortedSet<Vec<&str>> = lines.map(stable_fields).collect();
+    let written: BTreeSet<Vec<&str>> = lines.map(stable_fields).collect();
     let (read, wrote) = (known.difference(&written).next(), written.difference(&known).next());
     let text = |line: Option<&Vec<&str>>| line.map_or_else(|| "nothing".to_string(), |words| words.join(" "));
     (read.is_some() || wrote.is_some())

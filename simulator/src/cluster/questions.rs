@@ -1,5 +1,6 @@
 //! The questions that a Redis Cluster world answers.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -7,7 +8,6 @@ use alloc::vec::Vec;
 use quorate::cluster::bus::{NodeFlags, SlotSet};
 use quorate::cluster::node::{ClusterState, Node};
 use quorate::cluster::{SLOTS, key_slot};
-use quorate::collections::SortedSet;
 
 use super::member::Member;
 use super::scene::ClusterScene;
@@ -79,7 +79,7 @@ pub(crate) fn answer(scene: &ClusterScene, words: &[&str]) -> Option<String> {
         ["owner", viewer, slot] => or_none(owner(node(viewer)?, slot_of(slot)?)),
         ["owners", slot] => {
             let slot = slot_of(slot)?;
-            let known: SortedSet<Option<u64>> = up(scene).map(|node| owner(Some(node), slot)).collect();
+            let known: BTreeSet<Option<u64>> = up(scene).map(|node| owner(Some(node), slot)).collect();
             list(known.into_iter().map(or_none))
         }
         ["slots", node] => own_slots(member(node)?).map_or(0, SlotSet::len).to_string(),

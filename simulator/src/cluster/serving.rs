@@ -1,15 +1,16 @@
 //! Command routing on a cluster member: keys by slot, and the error replies for commands that it does not serve.
 
+use alloc::collections::BTreeMap;
+
 use quorate::cluster::{Asked, key_slot};
-use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Value};
 
 use super::member::Member;
 use crate::redis::{Data, Redis, error, gate, text};
 
 /// Returns the number of keys in each non-empty slot.
-pub(super) fn count_keys(data: &Data) -> SortedMap<u16, u64> {
-    let mut counts = SortedMap::new();
+pub(super) fn count_keys(data: &Data) -> BTreeMap<u16, u64> {
+    let mut counts = BTreeMap::new();
     for key in data.keys() {
         *counts.entry(key_slot(key)).or_insert(0) += 1;
     }

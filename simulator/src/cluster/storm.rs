@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use quorate::cluster::SLOTS;
 use quorate::cluster::node::Profile;
-use quorate::collections::SharedSort;
 
 use super::action::{ClusterAction, Order};
 use super::config::ClusterConfig;
@@ -54,7 +53,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
                 .into_iter()
                 .map(|at| (at, ClusterAction::Order(Order::Repair).into())),
         );
-        actions.shared_sort_by_key(|(at, _)| *at);
+        actions.sort_by_key(|(at, _)| *at);
     }
     config.driver = Driver::worst_if(has_worst_disk(seed));
     Storm { config, actions }
@@ -103,7 +102,7 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
         }
         at += SECOND + draw.below(4 * SECOND);
     }
-    actions.shared_sort_by_key(|(at, _)| *at);
+    actions.sort_by_key(|(at, _)| *at);
     Storm { config, actions }
 }
 

@@ -4,8 +4,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
-
 use crate::base::network::GUESTS;
 use crate::base::random::Random;
 use crate::base::time::{SECOND, Time};
@@ -32,7 +30,7 @@ impl World {
             let [begins, ends] = self.fault_on(node, &mut random);
             Vec::from([(from, begins), (until, ends)])
         }));
-        faults.shared_sort();
+        faults.sort();
         faults
     }
 

@@ -7,8 +7,6 @@ use alloc::vec::Vec;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
-use quorate::collections::SharedSort;
-
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::guests::journal::{Findings, seconds};
 use crate::redis::Write;
@@ -153,7 +151,7 @@ impl World {
         };
         let promotions = shared.promotions.iter().filter(|(at, _)| *at > shared.started_at);
         lines.extend(promotions.map(|(at, node)| (*at, format!("(machine {node} becomes {role})"))));
-        lines.shared_sort_by_key(|(at, _)| *at);
+        lines.sort_by_key(|(at, _)| *at);
         let describe = |(at, text)| format!("at {} {text}", seconds(shared.elapsed(at)));
         (count, lines.into_iter().map(describe).collect())
     }

@@ -5,8 +5,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use quorate::collections::SharedSort;
-
 use super::run::{HANG, MAX_IDLE};
 use super::search::count_writes;
 use super::standing::{Standing, standings};
@@ -145,7 +143,7 @@ impl World {
     pub(super) fn drill_row(&self, failure: Option<String>) -> Option<DrillRow> {
         let (trial, end) = (self.trial()?, self.observed_until());
         let mut standings = standings(trial, end);
-        standings.shared_sort_by_key(Standing::rank);
+        standings.sort_by_key(Standing::rank);
         let run = Run {
             world: self,
             trial,

@@ -1,11 +1,9 @@
 //! A storm for an external program: the search for faults under which it fails, and for the fewest such faults.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-
-use quorate::collections::{SharedSort, SortedMap};
 
 use super::faults::Fault;
 use crate::base::time::{SECOND, Time};
@@ -31,9 +29,9 @@ pub struct FaultSearch {
     runs: u64,
     passed: u64,
     last_id: u64,
-    in_flight: SortedMap<u64, SearchRun>,
+    in_flight: BTreeMap<u64, SearchRun>,
     /// The number of faults of each kind that took effect.
-    kinds: SortedMap<String, u64>,
+    kinds: BTreeMap<String, u64>,
     has_incidents: bool,
     /// The lost and the repeated writes of the runs that passed.
     writes: (usize, usize),
@@ -110,8 +108,8 @@ impl FaultSearch {
             runs: only_seed.map_or(seeds, |_| seeds.min(RERUNS)),
             passed: 0,
             last_id: 0,
-            in_flight: SortedMap::new(),
-            kinds: SortedMap::new(),
+            in_flight: BTreeMap::new(),
+            kinds: BTreeMap::new(),
             has_incidents: false,
             writes: (0, 0),
             failures: Vec::new(),
@@ -268,7 +266,7 @@ impl FaultSearch {
             return Verdict::NoFaults { message };
         }
         let mut faults = Vec::from_iter(self.kinds.clone());
-        faults.shared_sort_by_key(|(_, count)| core::cmp::Reverse(*count));
+        faults.sort_by_key(|(_, count)| core::cmp::Reverse(*count));
         let counts = Vec::from_iter(faults.iter().map(|(kind, count)| format!("{count} {kind}"))).join(", ");
         let mut summary = format!("storm: {runs} runs passed. Faults that took effect: {counts}");
         if self.writes != (0, 0) {
@@ -299,7 +297,7 @@ impl World {
                     .collect()
             })
             .collect();
-        faults.shared_sort();
+        faults.sort();
         faults
     }
 

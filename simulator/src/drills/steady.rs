@@ -1,8 +1,7 @@
 //! Finds a program's steady activities in its run without faults.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-
-use quorate::collections::SortedMap;
 
 use crate::base::time::Time;
 use crate::guests::activities::Activities;
@@ -38,7 +37,7 @@ impl Probe {
         let mut histories = Vec::from_iter(activities.histories.iter().filter(|it| it.count > 0).cloned());
         coarsen(&mut histories, Name::with_prefix, MAX_SHAPES);
         coarsen(&mut histories, Name::with_any_key, MAX_PREFIXES);
-        let mut groups: SortedMap<Name, Group> = SortedMap::new();
+        let mut groups: BTreeMap<Name, Group> = BTreeMap::new();
         for history in histories {
             match groups.get_mut(&history.name) {
                 Some(group) => group.add(history),
@@ -195,7 +194,7 @@ impl Group {
 
 /// Renames the histories of which more than `most` have the same `wider` name.
 fn coarsen(histories: &mut [History], wider: fn(&Name) -> Name, most: usize) {
-    let mut members: SortedMap<Name, Vec<Name>> = SortedMap::new();
+    let mut members: BTreeMap<Name, Vec<Name>> = BTreeMap::new();
     for history in &*histories {
         let names = members.entry(wider(&history.name)).or_default();
         if names.len() <= most && !names.contains(&history.name) {

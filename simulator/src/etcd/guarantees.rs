@@ -1,11 +1,11 @@
 //! Checks the guarantees of the lock, election and watch clients: a holder has a key, a session lasts as long as its
 //! lease, and eventually all waiters are served, all events are delivered and the queues are empty.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::revision::{Event, EventType};
 
 use super::client::Client;
@@ -33,9 +33,9 @@ pub(super) struct ClientGuarantees {
     /// The longest time for which a client may be unaware that its lease was revoked: until its session expires
     /// locally.
     max_unaware: Time,
-    queue_keys: SortedMap<Arc<[u8]>, QueueKey>,
+    queue_keys: BTreeMap<Arc<[u8]>, QueueKey>,
     /// The deletion times of removed keys, by token.
-    deleted_at: SortedMap<i64, Time>,
+    deleted_at: BTreeMap<i64, Time>,
     stopped: Option<Time>,
     is_checked: bool,
 }
@@ -46,8 +46,8 @@ impl ClientGuarantees {
             within: settings.served_within,
             timeout: config.timeout,
             max_unaware: settings.ttl - settings.margin.min(settings.ttl / 2),
-            queue_keys: SortedMap::new(),
-            deleted_at: SortedMap::new(),
+            queue_keys: BTreeMap::new(),
+            deleted_at: BTreeMap::new(),
             stopped: None,
             is_checked: false,
         }

@@ -1,9 +1,8 @@
 //! The invariants of an etcd world: those of Raft, the watch guarantees, fencing of stale lock holders, and the
 //! guarantees of clients.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-
-use quorate::collections::SortedMap;
 
 use super::Fact;
 use super::client::Client;
@@ -56,9 +55,9 @@ pub(super) struct Checker {
     overtaking: bool,
     has_guests: bool,
     /// The client that held each fencing token.
-    tokens: SortedMap<i64, u64>,
+    tokens: BTreeMap<i64, u64>,
     /// The client and timestamp of the last ID, by worker number.
-    ids: SortedMap<u32, (u64, u64)>,
+    ids: BTreeMap<u32, (u64, u64)>,
 }
 
 impl Checker {
@@ -69,8 +68,8 @@ impl Checker {
             guarantees: ClientGuarantees::new(config, settings),
             overtaking: settings.overtaking > 0,
             has_guests: false,
-            tokens: SortedMap::new(),
-            ids: SortedMap::new(),
+            tokens: BTreeMap::new(),
+            ids: BTreeMap::new(),
         }
     }
 

@@ -7,7 +7,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use quorate::collections::SortedMap;
 use quorate::revision::{Config, KeyValue, Profile, RangeRequest, Request, Store};
 use quorate::saved;
 
@@ -42,7 +41,7 @@ pub(crate) struct Keys {
     /// Whether all comparisons of a short log cover the whole store.
     is_thorough: bool,
     /// The client and stream that await each request, by request number.
-    waiting: SortedMap<u64, (Address, u64)>,
+    waiting: BTreeMap<u64, (Address, u64)>,
     /// The revision up to which the store shares its values with the reference store.
     shared_revision: i64,
     /// The last request number assigned on this member.
@@ -63,7 +62,7 @@ impl Keys {
             is_leader: false,
             config,
             is_thorough,
-            waiting: SortedMap::new(),
+            waiting: BTreeMap::new(),
             shared_revision: 0,
             last: node << 48,
         }

@@ -1,9 +1,9 @@
 //! An etcd member: connects its Raft node, its store and its clients.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::raft::Role;
 use quorate::revision::{
     Ask, CompactionRequest, Error, LeaseRevokeRequest, Output, Request, ResponseHeader, WatchCreateRequest,
@@ -43,7 +43,7 @@ pub(super) struct Member {
     /// long.
     extra_ms: u64,
     /// The watchers, by stream.
-    streams: SortedMap<u64, Watcher>,
+    streams: BTreeMap<u64, Watcher>,
     /// The term in which this member is the leader, or 0.
     leader_term: u64,
     /// The known leader, or 0.
@@ -67,7 +67,7 @@ impl Member {
         Self {
             config: settings.clone(),
             extra_ms: 2 * settings.raft.election_ticks * config.tick / MILLISECOND,
-            streams: SortedMap::new(),
+            streams: BTreeMap::new(),
             leader_term: 0,
             lead: 0,
             reads: Vec::new(),

@@ -3,10 +3,10 @@
 //!
 //! The reference is one more store, to which each request is applied once, in log order.
 
+use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::revision::{
     CompactionRequest, Config, Event, EventType, KeyValue, Output, Profile, RangeRequest, Request, Store,
     WatchCreateRequest,
@@ -27,7 +27,7 @@ struct Received {
     /// Whether its watch was lost or relisted since revision `last`.
     lost: bool,
     /// The mod revision of each key, as the watcher knows it.
-    keys: SortedMap<Arc<[u8]>, i64>,
+    keys: BTreeMap<Arc<[u8]>, i64>,
 }
 
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ pub(super) struct ReferenceStore {
     index: u64,
     /// All changes, in order.
     changes: Vec<Event>,
-    received: SortedMap<u64, Received>,
+    received: BTreeMap<u64, Received>,
     /// The highest token that a lock holder has written.
     token: i64,
 }
@@ -63,7 +63,7 @@ impl ReferenceStore {
             store,
             index: 0,
             changes: Vec::new(),
-            received: SortedMap::new(),
+            received: BTreeMap::new(),
             token: 0,
         }
     }

@@ -1,11 +1,11 @@
 //! Translation of the machines' addresses in replies to guests, and in their commands. Only this boundary knows the
 //! real ports. A run depends on them only if a command names one, and then its script has them.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Value};
 
 use crate::redis::{SERVER_PORT, bulk, error, host, node_at, text};
@@ -148,7 +148,7 @@ impl Ports {
 pub(crate) struct RecordedPorts {
     pub(crate) ports: Vec<u16>,
     /// The last bytes of each connection whose latest write ended inside a line.
-    partial_words: SortedMap<u64, Vec<u8>>,
+    partial_words: BTreeMap<u64, Vec<u8>>,
 }
 
 impl RecordedPorts {

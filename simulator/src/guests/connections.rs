@@ -1,12 +1,11 @@
 //! The table of the guests' connections.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::replication::HistoryCause;
 use quorate::revision::gateway::Accounts;
 
@@ -55,7 +54,7 @@ pub enum GuestOutput {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Guests {
     /// The open connections by number, each with its machine.
-    connections: SortedMap<u64, (u64, Connection)>,
+    connections: BTreeMap<u64, (u64, Connection)>,
     pub(crate) last: u64,
     pub(crate) shared: Shared,
     pub(crate) schedule: Schedule,
@@ -85,12 +84,12 @@ pub(crate) struct Shared {
     /// The time until which the guests count as waiting, even if no reply is pending.
     pub(crate) busy_until: Time,
     /// The connection that each etcd stream belongs to.
-    pub(super) streams: SortedMap<u64, u64>,
+    pub(super) streams: BTreeMap<u64, u64>,
     pub(super) last_stream: u64,
     /// etcd's users, roles and alarms, which all members share.
     pub(super) accounts: Accounts,
     /// The outputs of each paused etcd member. Its gateway is part of its process, so that is paused too.
-    held: SortedMap<u64, Vec<GuestOutput>>,
+    held: BTreeMap<u64, Vec<GuestOutput>>,
     /// The name by which guests know the master `m1`, if they have their own.
     pub(super) master_name: Option<String>,
     /// The time at which the date was first set. Reports count from it.

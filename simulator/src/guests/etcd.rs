@@ -1,11 +1,10 @@
 //! A guest's connection to an etcd member. It translates between the gateway's HTTP or a gRPC call, and simulated
 //! requests and watches.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
 use alloc::vec::Vec;
 
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::revision::gateway::{About, Front, FrontOutput};
 use quorate::revision::{Ask, Error, Reply, Request, RequestOp, Response, Served, WatchResponse};
 
@@ -28,12 +27,12 @@ const NOT_IMPLEMENTED: u16 = 501;
 pub(super) struct EtcdConnection {
     pub(super) front: Front,
     /// The pending requests by simulated stream ID.
-    calls: SortedMap<u64, Call>,
+    calls: BTreeMap<u64, Call>,
     /// The calls that wait until the member has a leader. If their client leaves first, they are never executed.
     held: Vec<u64>,
     /// The simulated and the gateway's ID of the watch stream. `cancelled` has the IDs of its cancelled watches.
     watch: Option<(u64, u32)>,
-    cancelled: SortedSet<i64>,
+    cancelled: BTreeSet<i64>,
     /// The activities of the watches that the member has not confirmed yet, in their order.
     new_watches: VecDeque<Option<Ticket>>,
 }
@@ -253,7 +252,7 @@ impl EtcdConnection {
         if ask == Ask::Close {
             self.close_watches(guest);
             self.watch = None;
-            self.cancelled = SortedSet::new();
+            self.cancelled = BTreeSet::new();
             guest.shared.streams.remove(&stream);
         }
         send(

@@ -1,10 +1,9 @@
 //! Actions that wait for a time, or for one of the guests' requests.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-
-use quorate::collections::SortedMap;
 
 use crate::base::error::Error;
 use crate::base::time::Time;
@@ -45,8 +44,8 @@ struct Entry {
 pub(crate) struct Schedule {
     entries: Vec<Entry>,
     /// The pending entries' indexes, by the number of their request or by their time.
-    by_request: SortedMap<u64, Vec<usize>>,
-    by_time: SortedMap<Time, Vec<usize>>,
+    by_request: BTreeMap<u64, Vec<usize>>,
+    by_time: BTreeMap<Time, Vec<usize>>,
 }
 
 impl Schedule {
@@ -116,11 +115,14 @@ impl Schedule {
 
     /// Removes some entries that are due, and returns their indexes.
     pub(crate) fn take_due(&mut self, now: Time, requests: u64) -> Option<Vec<usize>> {
-        while let Some((_, waiting)) = self.by_request.pop_first_if(|count| *count <= requests) {
-            for index in waiting {
+        while let Some(first) = self.by_request.first_entry()
+            && *first.key() <= requests
+        {
+            for index in first.remove() {
                 self.start_timer(index, now);
             }
         }
-        Some(self.by_time.pop_first_if(|due| *due <= now)?.1)
+        let first = self.by_time.first_entry()?;
+        (*first.key() <= now).then(|| first.remove())
     }
 }

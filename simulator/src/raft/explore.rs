@@ -5,13 +5,13 @@
 //! Identical messages are merged. Writes become durable and entries are applied at once, unless [`Pending`] lets them
 //! wait.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::raft::Role;
 
 use super::config::RaftConfig;
@@ -137,7 +137,7 @@ impl Exploration {
             violation: None,
         };
         let mut cache = TransitionCache::new();
-        let mut visited = SortedSet::from_iter([first.hash()]);
+        let mut visited = BTreeSet::from_iter([first.hash()]);
         // For each state, its predecessor and the step by which it was first reached.
         let mut predecessors: Vec<(usize, String)> = Vec::from([(0, String::new())]);
         let mut level = Vec::from([(0, first)]);
@@ -295,7 +295,7 @@ struct Transition {
 }
 
 /// The cached transitions, by the hash of the machine's state and the input's key.
-type TransitionCache = SortedMap<(u64, u64), Arc<Transition>>;
+type TransitionCache = BTreeMap<(u64, u64), Arc<Transition>>;
 
 impl Input {
     fn key(&self) -> u64 {

@@ -3,12 +3,12 @@
 //! The checker keeps the history of all nodes: leaders, votes, log entries and commits. It receives facts
 //! incrementally, so that the cost of a check depends only on the changes.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use quorate::collections::SortedMap;
 use quorate::raft::{IdSet, Membership, Node, Role};
 
 use super::{CATCH_UP_ENTRIES, Fact, Logged};
@@ -87,15 +87,15 @@ const BOOTSTRAP_ENTRY: Logged = Logged { term: 1, content: 0 };
 #[derive(Clone, Debug)]
 pub(crate) struct Checker {
     nodes: Vec<NodeShadow>,
-    leaders: SortedMap<u64, u64>,
-    votes: SortedMap<(u64, u64), u64>,
+    leaders: BTreeMap<u64, u64>,
+    votes: BTreeMap<(u64, u64), u64>,
     /// Every entry that was ever in a log, by index and term.
-    entries: SortedMap<(u64, u64), Seen>,
+    entries: BTreeMap<(u64, u64), Seen>,
     /// The number of entries before the first of `committed` and `applied`. They are no longer compared.
     forgotten: u64,
     committed: Vec<Committed>,
     applied: Vec<Applied>,
-    configs: SortedMap<u64, (Membership, u64)>,
+    configs: BTreeMap<u64, (Membership, u64)>,
     violations: Violations,
 }
 
@@ -103,9 +103,9 @@ impl Checker {
     pub(crate) fn new(nodes: u64) -> Self {
         Self {
             nodes: vec![NodeShadow::default(); nodes as usize],
-            leaders: SortedMap::new(),
-            votes: SortedMap::new(),
-            entries: SortedMap::new(),
+            leaders: BTreeMap::new(),
+            votes: BTreeMap::new(),
+            entries: BTreeMap::new(),
             forgotten: 0,
             committed: vec![Committed {
                 entry: BOOTSTRAP_ENTRY,
@@ -117,7 +117,7 @@ impl Checker {
                 state: crate::base::hash::hash(b""),
                 node: 0,
             }],
-            configs: SortedMap::new(),
+            configs: BTreeMap::new(),
             violations: Violations::default(),
         }
     }
@@ -137,11 +137,11 @@ impl Checker {
         self.committed.drain(..count);
         self.applied.drain(..count);
         self.forgotten += count as u64;
-        while self
-            .entries
-            .pop_first_if(|(index, _)| *index <= self.forgotten)
-            .is_some()
-        {}
+        while let Some(first) = self.entries.first_entry()
+            && first.key().0 <= self.forgotten
+        {
+            first.remove();
+        }
         for shadow in &mut self.nodes {
             let index = self.forgotten.min(shadow.commit);
             if let Some(entry) = shadow.at(index) {

@@ -1,10 +1,8 @@
 //! Registers as the replicated state machine, and the handling of client requests.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-
-use quorate::collections::SortedSet;
 
 use super::config::{RaftConfig, Reads};
 use super::payload::Payload;
@@ -19,7 +17,7 @@ pub(crate) struct Registers {
     /// Whether client sessions detect repeated requests.
     sessions: bool,
     /// The client and serial number of each request that is waiting to be applied.
-    waiting: SortedSet<(u64, u64)>,
+    waiting: BTreeSet<(u64, u64)>,
 }
 
 impl Registers {
@@ -80,7 +78,7 @@ impl RaftMachine {
         let registers = Registers {
             store: Store::default(),
             sessions: config.sessions,
-            waiting: SortedSet::new(),
+            waiting: BTreeSet::new(),
         };
         Self::with(registers, id, seed, config)
     }

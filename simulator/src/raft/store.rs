@@ -7,8 +7,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use quorate::collections::SortedMap;
-
 use crate::base::hash::{Hasher, hash};
 use crate::scene::operation::Op;
 
@@ -67,7 +65,7 @@ pub(crate) struct Store {
     /// The sum of the hashes of all registers and sessions, which a write updates without reading the others.
     sum: u64,
     /// The serial number and the result of each client's last operation.
-    sessions: SortedMap<u64, (u64, String)>,
+    sessions: BTreeMap<u64, (u64, String)>,
 }
 
 impl Store {

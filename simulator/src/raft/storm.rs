@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
 use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::action::RaftAction;
@@ -88,7 +87,7 @@ fn leader_churn(draw: &mut Draw, seed: u64) -> Storm {
         }
         at += ends + draw.below(20 * MILLISECOND);
     }
-    actions.shared_sort_by_key(|(at, _)| *at);
+    actions.sort_by_key(|(at, _)| *at);
     actions.extend((1..=3).map(|node| (DURATION, Action::Restart(node))));
     Storm { config, actions }
 }
@@ -197,7 +196,7 @@ fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
         }
         push_steps(draw, &mut at, steps, &mut actions);
     }
-    actions.shared_sort_by_key(|(at, _)| *at);
+    actions.sort_by_key(|(at, _)| *at);
     Storm { config, actions }
 }
 

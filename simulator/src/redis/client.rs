@@ -1,11 +1,11 @@
 //! Runs [`quorate::client::Client`] in a world. The world supplies only connections and time.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::vec::Vec;
 
 use quorate::client::{self, Output, Servers};
 use quorate::cluster::{Address as NodeAddress, Redirect, RouteError};
-use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
 use super::payload::{Body, Payload, READ, WRITE, kind_of};
@@ -34,8 +34,8 @@ pub(crate) struct Client {
     workload: Workload,
     config: client::Config,
     /// The main client under `None`, and one client for each node that a script addressed directly.
-    clients: SortedMap<Option<u64>, client::Client>,
-    outbound: SortedMap<u64, Outbound>,
+    clients: BTreeMap<Option<u64>, client::Client>,
+    outbound: BTreeMap<u64, Outbound>,
     connection_ids: ConnectionIds,
     target: u64,
     /// The number of sends since the last operation started.
@@ -55,9 +55,9 @@ impl Client {
         config.timeout_ms = 8 * timeout_ms;
         Self {
             workload: Workload::new(id, world),
-            clients: SortedMap::from_iter([(None, client::Client::with_seed(config.clone(), world.seed))]),
+            clients: BTreeMap::from_iter([(None, client::Client::with_seed(config.clone(), world.seed))]),
             config,
-            outbound: SortedMap::new(),
+            outbound: BTreeMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             target: 0,
             attempts: 0,

@@ -1,5 +1,6 @@
 //! A server's dataset: its keys, and the writes that produced them.
 
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -8,7 +9,6 @@ use core::fmt::Write as _;
 use super::keyspace::{Changes, CommandResult, Db, Impact, Table, Transfer};
 use super::{Write, write_name, write_named};
 use quorate::cluster::key_slot;
-use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
 use quorate::saved;
 use rpds::{RedBlackTreeMapSync as Map, RedBlackTreeSetSync as Set};
@@ -24,7 +24,7 @@ pub(crate) struct Data {
     /// The same pairs, ordered by key.
     writes_by_key: Set<(Arc<str>, Write)>,
     /// The keys of guests, by database number.
-    pub(super) tables: SortedMap<u8, Table>,
+    pub(super) tables: BTreeMap<u8, Table>,
 }
 
 /// A key that a write added or removed, given by its slot.

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use quorate::cluster::node::{ClusterState, Node};
 use quorate::cluster::{Asked, CommandFlag, CommandInfo, Decision, decide, key_slot};
-use quorate::collections::SharedSort;
 use quorate::resp::Bytes;
 
 use super::{Data, keys_in};
@@ -40,7 +39,7 @@ pub(crate) fn check_routing(node: &Node, data: &Data, commands: &[&[Bytes]], ask
         return Ok(());
     };
     let mut distinct = keys.clone();
-    distinct.shared_sort();
+    distinct.sort();
     distinct.dedup();
     let asked = Asked {
         keys: keys.len() as u32,

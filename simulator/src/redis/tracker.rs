@@ -1,10 +1,10 @@
 //! Tracks acknowledged writes and the servers that hold them, and checks the ledger against that record.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::replication::{Ledger, ReplicationId, Risk, WriteStatus};
 
 use super::{Fact, Redis, Write, write_name};
@@ -23,16 +23,16 @@ const MAX_STATUSES: usize = 240;
 pub(crate) struct WriteTracker {
     ledger: Ledger,
     /// The server, replication ID and offset at which each write was executed.
-    executed: SortedMap<Write, (u64, ReplicationId, u64)>,
+    executed: BTreeMap<Write, (u64, ReplicationId, u64)>,
     /// The time at which each write was acknowledged to its client.
-    acknowledged: SortedMap<Write, Time>,
+    acknowledged: BTreeMap<Write, Time>,
     /// Writes that were migrated or deleted with their keys. The ledger tracks whole servers, so its verdict on these
     /// is ignored.
-    moved: SortedSet<Write>,
+    moved: BTreeSet<Write>,
     /// The number of the ledger's losses that were checked.
     losses: usize,
     /// The writes that the ledger had reported as lost at the last check.
-    lost: SortedSet<Write>,
+    lost: BTreeSet<Write>,
     /// The ledger without its writes. A ledger cannot forget, so a smaller one is built from this.
     positions: Ledger,
     forgotten: Option<Totals>,
@@ -92,7 +92,7 @@ impl WriteTracker {
     /// abandoned history, `-` lost. Covers the latest writes, or starts at the first unreplicated one if that is older.
     pub(crate) fn status_string(&self, servers: &[Redis]) -> String {
         let mut latest: Vec<(Time, Write)> = self.acknowledged.iter().map(|(write, at)| (*at, *write)).collect();
-        latest.shared_sort();
+        latest.sort();
         let letter = |write: Write| match self.ledger.status(write) {
             _ if self.moved.contains(&write) => match holders(write, servers).next() {
                 Some(_) => '+',
@@ -192,7 +192,7 @@ impl WriteTracker {
         const NO_SERVER: u64 = 0;
         self.ledger = self.positions.clone();
         let mut executed = Vec::from_iter(&self.executed);
-        executed.shared_sort_by_key(|(_, (.., offset))| *offset);
+        executed.sort_by_key(|(_, (.., offset))| *offset);
         for (write, (_, id, offset)) in executed {
             if let Some(at) = self.acknowledged.get(write) {
                 let _ = self

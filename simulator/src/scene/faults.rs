@@ -2,8 +2,6 @@
 
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
-
 use super::action::Action;
 use crate::base::config::Config;
 use crate::base::message_kind::MessageKind;
@@ -129,7 +127,7 @@ impl Draw {
         loop {
             at += self.0.below(2 * mean_gap);
             if at >= schedule.duration {
-                actions.shared_sort_by_key(|(at, _)| *at);
+                actions.sort_by_key(|(at, _)| *at);
                 return actions;
             }
             let ends_at = at + self.0.below(schedule.max_fault_duration);

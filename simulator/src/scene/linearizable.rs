@@ -5,12 +5,11 @@
 //! because linearizability is local. Whenever no operation is in flight, the earlier history is replaced by the set of
 //! states that the register may have, so that searches stay short. Only writes with an unknown outcome are carried on.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
-
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 
 use super::invariant::{Found, Invariant};
 use super::operation::{Fate, Op, Operation};
@@ -38,7 +37,7 @@ struct Register {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
     operations: Vec<Operation>,
-    registers: SortedMap<String, Register>,
+    registers: BTreeMap<String, Register>,
     stamp: u64,
 }
 
@@ -256,8 +255,8 @@ struct Search<'a> {
     window: &'a [&'a Operation],
     /// Whether to collect every possible final state, instead of stopping at the first valid order.
     all: bool,
-    states: SortedSet<State>,
-    tried: SortedSet<(Vec<u64>, String)>,
+    states: BTreeSet<State>,
+    tried: BTreeSet<(Vec<u64>, String)>,
     /// The used writes of the start that `tried` belongs to.
     used: Vec<u64>,
     examined: usize,
@@ -269,8 +268,8 @@ impl<'a> Search<'a> {
         Self {
             window,
             all,
-            states: SortedSet::new(),
-            tried: SortedSet::new(),
+            states: BTreeSet::new(),
+            tried: BTreeSet::new(),
             used: Vec::new(),
             examined: 0,
             gave_up: false,
@@ -308,7 +307,7 @@ impl<'a> Search<'a> {
                 let unknown = applied.filter(|(_, operation)| operation.end == u64::MAX);
                 let used = unknown.map(|(_, operation)| operation.call).chain(used.iter().copied());
                 let mut used: Vec<u64> = used.collect();
-                used.shared_sort();
+                used.sort();
                 used.dedup();
                 self.states.insert((value, used));
                 continue;
@@ -376,7 +375,7 @@ mod tests {
     /// Each line: `ask CLIENT OP`, `end CLIENT ANSWER` or `lose CLIENT`.
     fn is_linearizable(script: &str) -> bool {
         let mut history = History::default();
-        let mut open = SortedMap::new();
+        let mut open = BTreeMap::new();
         script.split("; ").all(|line| {
             let words: Vec<&str> = line.split(' ').collect();
             let client = words[1].parse().expect("a client");

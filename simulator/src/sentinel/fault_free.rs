@@ -1,8 +1,7 @@
 //! Detects false alarms: tracks whether a sentinel has had any reason to consider an instance down.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 
-use quorate::collections::SortedMap;
 use quorate::sentinel::{EventKind, LinkId};
 
 use crate::base::time::{MILLISECOND, Time};
@@ -20,7 +19,7 @@ pub(super) struct FaultFree {
     /// The longest wait for a reply that cannot lead to `+sdown`.
     max_wait: Time,
     /// When the unanswered requests of each link were sent. Connecting counts as one.
-    sent: SortedMap<LinkId, VecDeque<Time>>,
+    sent: BTreeMap<LinkId, VecDeque<Time>>,
     ticked: Time,
 }
 
@@ -28,7 +27,7 @@ impl FaultFree {
     pub(super) fn new(down_after: Time, now: Time) -> Option<Self> {
         (down_after >= MIN_DOWN_AFTER).then(|| Self {
             max_wait: down_after / 4,
-            sent: SortedMap::new(),
+            sent: BTreeMap::new(),
             ticked: now,
         })
     }

@@ -1,10 +1,10 @@
 //! The invariants of sentinels, servers and acknowledged writes.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::sentinel::EventKind;
 
 use super::machine::SentinelMachine;
@@ -29,19 +29,19 @@ pub(crate) const ALL: [Invariant; 6] = [
 /// When a server last heard from each replica, and when it last ticked.
 #[derive(Clone, Debug, Default)]
 struct ReplicaContacts {
-    heard: SortedMap<u64, Time>,
+    heard: BTreeMap<u64, Time>,
     ticked: Time,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Checker {
     tracker: WriteTracker,
-    leaders: SortedMap<(u64, u64), u64>,
+    leaders: BTreeMap<(u64, u64), u64>,
     /// Manual failovers, which need no votes, as (sentinel, group, epoch).
-    manual_failovers: SortedSet<(u64, u64, u64)>,
-    configs: SortedMap<(String, u64), (String, u64)>,
-    votes: SortedMap<(u64, u64, u64), String>,
-    contacts: SortedMap<u64, ReplicaContacts>,
+    manual_failovers: BTreeSet<(u64, u64, u64)>,
+    configs: BTreeMap<(String, u64), (String, u64)>,
+    votes: BTreeMap<(u64, u64, u64), String>,
+    contacts: BTreeMap<u64, ReplicaContacts>,
     /// The first violation of each invariant.
     violations: Violations,
 }
@@ -50,11 +50,11 @@ impl Checker {
     pub(super) fn new() -> Self {
         Self {
             tracker: WriteTracker::default(),
-            leaders: SortedMap::new(),
-            manual_failovers: SortedSet::new(),
-            configs: SortedMap::new(),
-            votes: SortedMap::new(),
-            contacts: SortedMap::new(),
+            leaders: BTreeMap::new(),
+            manual_failovers: BTreeSet::new(),
+            configs: BTreeMap::new(),
+            votes: BTreeMap::new(),
+            contacts: BTreeMap::new(),
             violations: Violations::default(),
         }
     }
@@ -147,7 +147,7 @@ impl Checker {
             return;
         }
         let mut heard: Vec<Time> = contact.heard.values().copied().collect();
-        heard.shared_sort_by(|one, two| two.cmp(one));
+        heard.sort_by(|one, two| two.cmp(one));
         let last = heard.get(usize::try_from(needed - 1).unwrap_or(usize::MAX)).copied();
         let window = (lag + 2) * SECOND + 10 * MILLISECOND;
         if last.is_some_and(|last| now - last <= window) {

@@ -1,12 +1,11 @@
 //! A simulated sentinel process, with its connections and its disk.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use quorate::collections::{SharedSort, SortedMap};
 use quorate::resp::{Bytes, Value};
 use quorate::sentinel::{
     Config as CoreConfig, Error as SentinelError, Event, EventKind, LinkId, MasterConfig, MasterStatus, Output,
@@ -56,7 +55,7 @@ struct Process {
     outbound: SequenceMap<Outbound>,
     /// Added to a link ID to get a connection number that no earlier start has used.
     connection_base: u64,
-    peers: SortedMap<u64, Peer>,
+    peers: BTreeMap<u64, Peer>,
     /// The reply to the operator's command.
     operator_reply: Option<Value>,
     /// The names that are resolved at the next tick.
@@ -76,7 +75,7 @@ pub(crate) struct SentinelMachine {
     worst_disk: Option<WorstDisk>,
     fault_free: Option<FaultFree>,
     /// The last epoch in which it announced a vote, by group.
-    voted: SortedMap<u64, u64>,
+    voted: BTreeMap<u64, u64>,
     starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
     pub(super) ahead_ms: i64,
@@ -84,7 +83,7 @@ pub(crate) struct SentinelMachine {
     pub(super) password: Option<Bytes>,
     connection_ids: ConnectionIds,
     /// The number of published events of each kind.
-    event_count: SortedMap<EventKind, u64>,
+    event_count: BTreeMap<EventKind, u64>,
 }
 
 /// The client ID of the local operator.
@@ -102,12 +101,12 @@ impl SentinelMachine {
             writing: VecDeque::new(),
             worst_disk: config.has_worst_driver().then(|| WorstDisk::new(config.seed, id)),
             fault_free: None,
-            voted: SortedMap::new(),
+            voted: BTreeMap::new(),
             starts: 0,
             ahead_ms: 0,
             password: None,
             connection_ids: ConnectionIds::of(Address::Node(id)),
-            event_count: SortedMap::new(),
+            event_count: BTreeMap::new(),
         }
     }
 
@@ -195,7 +194,7 @@ impl SentinelMachine {
         };
         let sentinel = Sentinel::new(self.core_config(), &lines, self.clock_ms(now)).map_err(cannot_start)?;
         let sorted = |mut lines: Vec<String>| {
-            lines.shared_sort();
+            lines.sort();
             lines
         };
         if self.has_saved_config() && sorted(sentinel.lines()) != sorted(self.lines.clone()) {
@@ -213,7 +212,7 @@ impl SentinelMachine {
             sentinel,
             outbound: SequenceMap::new(),
             connection_base: self.connection_ids.last,
-            peers: SortedMap::new(),
+            peers: BTreeMap::new(),
             operator_reply: None,
             lookups: Vec::new(),
             started_at: now,

@@ -1,9 +1,9 @@
 //! The questions that a Sentinel world answers.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use quorate::collections::SortedSet;
 use quorate::sentinel::{EventKind, FailoverState, MasterStatus, Sentinel};
 
 use super::machine::{SentinelMachine, voted_for};
@@ -177,7 +177,7 @@ fn leader(scene: &SentinelScene) -> Option<u64> {
 }
 
 /// Returns the distinct (master, config epoch) pairs that the running sentinels have for a group.
-fn masters(scene: &SentinelScene, group: &str) -> SortedSet<(Option<u64>, u64)> {
+fn masters(scene: &SentinelScene, group: &str) -> BTreeSet<(Option<u64>, u64)> {
     let known = scene.sentinels.iter().filter_map(|machine| machine.master(group));
     known
         .map(|master| (node_at(master.current_address.target()), master.config_epoch))

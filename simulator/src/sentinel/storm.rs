@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
 use quorate::sentinel::Profile;
 
 use super::action::SentinelAction;
@@ -42,7 +41,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
     // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
         actions.extend(deployment(&mut draw, &config));
-        actions.shared_sort_by_key(|(at, _)| *at);
+        actions.sort_by_key(|(at, _)| *at);
     }
     config.driver = Driver::worst_if(seed.is_multiple_of(6));
     Storm { config, actions }

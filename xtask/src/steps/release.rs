@@ -14,11 +14,10 @@ use crate::step::{Language, Step};
 use crate::{args, plan};
 
 const OUT: &str = "dist/release";
-const CRATES: [&str; 7] = [
+const CRATES: [&str; 6] = [
     "quorate",
     "quorate-cli",
     "quorate-http2",
-    "quorate-macros",
     "quorate-simulator",
     "quorate-tokio",
     "quorate-trace",

@@ -270,7 +270,7 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// The crates whose tests need only a compiler.
-const PACKAGES: &str = "-p quorate-cluster-node-example -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-raft-progress -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
+const PACKAGES: &str = "-p quorate-cluster-node-example -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-raft-example -p quorate-raft-progress -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
 
 /// Returns a cargo command for [`PACKAGES`]. Selecting them all gives their dependencies one set of features, so that
 /// each is compiled once. The command must include a test target, because the tests' dependencies add features.

@@ -10,13 +10,12 @@
 //!
 //! With `strict_pipelines`, every command runs alone, which orders them across keys and nodes too.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use crate::client::connections::command_queue::{PendingRequest, command_size};
 use crate::cluster::Router;
-use crate::collections::{SortedMap, SortedSet};
 use crate::command::spans_shards;
 
 /// The placeholder send ID of a delayed command that has not succeeded yet.
@@ -39,9 +38,9 @@ struct Pipeline {
     is_strict: bool,
     held_back: VecDeque<HeldBack>,
     /// For each key, the commands that were rejected or lost, and the sends in which they then succeeded.
-    delayed: SortedMap<Vec<u8>, SortedMap<u64, u64>>,
+    delayed: BTreeMap<Vec<u8>, BTreeMap<u64, u64>>,
     /// The commands that later ones no longer wait for.
-    cancelled: SortedSet<u64>,
+    cancelled: BTreeSet<u64>,
     /// The sockets that have answered its writes, while it holds commands back. A `WAIT` is among those.
     written: Vec<u64>,
 }
@@ -61,12 +60,12 @@ impl Pipeline {
 /// The pipelines with writes, by their first request.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pipelines {
-    all: SortedMap<u64, Pipeline>,
+    all: BTreeMap<u64, Pipeline>,
     /// The first requests of those that hold commands back, and the number of those with delayed commands.
     holding_back: Vec<u64>,
     with_delays: usize,
     /// The first requests of those that have written no command to a socket.
-    pub(crate) unsent: SortedSet<u64>,
+    pub(crate) unsent: BTreeSet<u64>,
     /// The size of all held-back commands.
     pub(super) held_bytes: usize,
 }
@@ -79,8 +78,8 @@ impl Pipelines {
             is_exclusive: false,
             is_strict,
             held_back: VecDeque::new(),
-            delayed: SortedMap::new(),
-            cancelled: SortedSet::new(),
+            delayed: BTreeMap::new(),
+            cancelled: BTreeSet::new(),
             written: Vec::new(),
         };
         self.all.insert(requests.start, pipeline);
@@ -160,10 +159,9 @@ impl Pipelines {
 
     /// Cancels a held-back command. Returns whether it was found.
     pub(crate) fn cancel(&mut self, request: u64) -> bool {
-        let Some((&first, _)) = self.all.range(..=request).next_back() else {
+        let Some((&first, pipeline)) = self.all.range_mut(..=request).next_back() else {
             return false;
         };
-        let pipeline = &mut self.all[&first];
         let found = pipeline
             .held_back
             .binary_search_by_key(&request, |held| held.pending.request);

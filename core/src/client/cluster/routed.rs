@@ -4,7 +4,7 @@
 //! than all the rest of its work, so that is put off: it only gets its IDs, and is registered before the router next
 //! changes. The router then decides exactly as if it had known the command from the start.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::PendingRequest;
@@ -12,7 +12,6 @@ use crate::client::connections::connection::earlier;
 use crate::client::connections::pending_outputs::UNBOUNDED;
 use crate::client::settings::config::Config;
 use crate::cluster::{Address, IDS_PER_COMMAND, RouteError, Router, RouterOutput};
-use crate::collections::SortedMap;
 use crate::resp::Decoder;
 
 /// The number of answered commands that may stay in the list behind an unanswered one, beyond one for each of those.
@@ -29,8 +28,8 @@ struct Unregistered {
 pub(crate) struct Routed {
     router: Router,
     /// The callers' requests by router request ID, and the reverse map, which also has each request's size in bytes.
-    requests: SortedMap<u64, PendingRequest>,
-    router_requests: SortedMap<u64, (u64, usize)>,
+    requests: BTreeMap<u64, PendingRequest>,
+    router_requests: BTreeMap<u64, (u64, usize)>,
     /// The commands from the send ID `first_send` on. An answered one leaves a gap.
     unregistered: VecDeque<Option<Unregistered>>,
     first_send: u64,
@@ -45,8 +44,8 @@ impl Routed {
     pub(crate) fn new(router: Router) -> Self {
         Self {
             router,
-            requests: SortedMap::new(),
-            router_requests: SortedMap::new(),
+            requests: BTreeMap::new(),
+            router_requests: BTreeMap::new(),
             unregistered: VecDeque::new(),
             first_send: 0,
             unregistered_count: 0,

@@ -1,6 +1,6 @@
 //! Fetches a cluster's slot map, trying one node after another.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,7 +11,6 @@ use crate::client::reports::error::Error;
 use crate::client::reports::events::{Event, EventKind, Level};
 use crate::client::settings::config::Config;
 use crate::cluster::{Address, Change, NodeRole, SlotMap};
-use crate::collections::SortedSet;
 use crate::resp::View;
 
 /// The ID of the slot map request, used instead of a router send ID.
@@ -38,7 +37,7 @@ pub(crate) struct Topology {
     pub(crate) refusal: Option<Error>,
 }
 
-pub(crate) fn addresses(map: &SlotMap) -> SortedSet<Address> {
+pub(crate) fn addresses(map: &SlotMap) -> BTreeSet<Address> {
     map.nodes().iter().filter_map(|node| node.address.clone()).collect()
 }
 
@@ -47,7 +46,7 @@ pub(crate) fn addresses(map: &SlotMap) -> SortedSet<Address> {
 struct MapChange {
     moved_slots: usize,
     /// Each former primary, with the replica that has replaced it.
-    failovers: SortedSet<(Address, Address)>,
+    failovers: BTreeSet<(Address, Address)>,
 }
 
 impl MapChange {

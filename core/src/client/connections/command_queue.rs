@@ -1,12 +1,11 @@
 //! The commands of one connection, in order, from their submission to their replies.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::deadlines::Deadlines;
 use crate::client::settings::config::Config;
-use crate::collections::{SharedSort, SortedMap};
 use crate::command::{Binding, ChangeProof, CommandName, CommandTraits, Waits};
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
@@ -206,7 +205,7 @@ pub(crate) struct RequestQueue {
     sent: u64,
     deadlines: Deadlines,
     /// The offsets of the requests that start before `indexed`. Only cancellation needs and builds this index.
-    starts: SortedMap<u64, u64>,
+    starts: BTreeMap<u64, u64>,
     indexed: u64,
     /// The bytes of unsent, cancelled commands that are still in the buffer.
     cancelled: u64,
@@ -457,7 +456,7 @@ impl RequestQueue {
     pub(crate) fn pop(&mut self) {
         let Some(first) = self.pending.pop_front() else { return };
         if self.starts.len() > 2 * self.pending.len() {
-            self.starts = SortedMap::new();
+            self.starts = BTreeMap::new();
             self.indexed = 0;
         }
         if self.pending.is_empty() {
@@ -539,7 +538,7 @@ impl RequestQueue {
             found.is_some_and(|pending| (pending.deadline, pending.start) == (deadline, start))
         };
         let mut due: Vec<u64> = core::iter::from_fn(|| self.deadlines.pop_due(now, is_pending)).collect();
-        due.shared_sort();
+        due.sort();
         let mut expired = Vec::new();
         for start in due {
             let index = self.index_at(start);

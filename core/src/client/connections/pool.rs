@@ -1,6 +1,6 @@
 //! The connection table: finds a connection for a request, and limits those that serve one caller each.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::vec::Vec;
 use core::ops::{Deref, DerefMut};
@@ -10,7 +10,6 @@ use super::connection::{Connection, Purpose, Socket, State};
 use crate::client::reports::error::Error;
 use crate::client::settings::config::{Config, Servers};
 use crate::cluster::Address;
-use crate::collections::SortedMap;
 use crate::resp::{Limits, write_command};
 
 /// Without `max_connections`: the number of short-lived callers on a server from which further ones wait, and for how
@@ -30,7 +29,7 @@ pub(crate) enum Admission {
 pub(crate) struct Connections {
     all: Vec<Connection>,
     /// Maps each link ID to the index of its connection.
-    links: SortedMap<u64, usize>,
+    links: BTreeMap<u64, usize>,
     /// The highest link ID so far. IDs are never reused.
     last_link: u64,
     /// The connections that have something to read or to write.
@@ -46,8 +45,8 @@ pub(crate) struct Connections {
     /// The name that a caller has given that connection.
     pub(crate) shared_name: Option<Vec<u8>>,
     reader: Option<usize>,
-    /// A cluster's shared connections, by node and by whether the node is read from as a replica.
-    nodes: SortedMap<(Address, bool), usize>,
+    /// A cluster's shared connections, by node. Those that read from a replica are at index 1.
+    nodes: [BTreeMap<Address, usize>; 2],
     limits: Limits,
     first_address: Address,
     is_cluster: bool,
@@ -80,7 +79,7 @@ impl Connections {
         let first_address = config.servers.first().clone();
         Self {
             all: alloc::vec![Connection::new(&config.limits, Purpose::Shared, first_address.clone())],
-            links: SortedMap::new(),
+            links: BTreeMap::new(),
             last_link: 0,
             scheduled: VecDeque::new(),
             queued: VecDeque::new(),
@@ -89,7 +88,7 @@ impl Connections {
             shared: 0,
             shared_name: None,
             reader: None,
-            nodes: SortedMap::new(),
+            nodes: Default::default(),
             limits: config.limits.clone(),
             first_address,
             is_cluster: matches!(config.servers, Servers::Cluster { .. }),
@@ -174,20 +173,20 @@ impl Connections {
         }
         self.existing_node(&node, is_reader).unwrap_or_else(|| {
             let index = self.add(purpose, node.clone());
-            self.nodes.insert((node, is_reader), index);
+            self.nodes[usize::from(is_reader)].insert(node, index);
             index
         })
     }
 
     pub(crate) fn existing_node(&self, node: &Address, is_reader: bool) -> Option<usize> {
-        self.nodes
-            .get_by(|(address, other)| (address, *other).cmp(&(node, is_reader)))
-            .copied()
+        self.nodes[usize::from(is_reader)].get(node).copied()
     }
 
     /// Lets the next send to a node open another connection than this one.
     pub(crate) fn forget_node(&mut self, index: usize) {
-        self.nodes.retain(|_, shared| *shared != index);
+        for nodes in &mut self.nodes {
+            nodes.retain(|_, shared| *shared != index);
+        }
     }
 
     /// Returns whether a connection is for reads from a cluster's replica. A dedicated one is not, since it may serve
@@ -217,7 +216,7 @@ impl Connections {
         let idle = self.idle_to(&address);
         let next = idle.unwrap_or_else(|| self.add(purpose, address.clone()));
         self.all[index].purpose = if self.is_cluster {
-            self.nodes.insert((address, false), next);
+            self.nodes[0].insert(address, next);
             Purpose::Node { is_dedicated: true }
         } else {
             self.shared = next;

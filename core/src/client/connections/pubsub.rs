@@ -1,16 +1,16 @@
 //! The commands, confirmations and messages of pub/sub.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::pending_outputs::UNBOUNDED;
 use crate::client::reports::output::Output;
-use crate::collections::SortedSet;
 use crate::command::is_node_local;
 use crate::resp::{Decoder, View, write_command};
 
 /// The kind of a subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Channels {
     /// A subscription to one channel (`SUBSCRIBE`).
     Named,
@@ -34,7 +34,7 @@ impl Channels {
 /// A kind of channel, and its name or pattern.
 pub(crate) type Subscription = (Channels, Vec<u8>);
 
-pub(crate) type Subscribed = SortedSet<Subscription>;
+pub(crate) type Subscribed = BTreeSet<Subscription>;
 
 /// A reply or push on a subscriber's connection.
 #[derive(Clone, Debug, PartialEq, Eq)]

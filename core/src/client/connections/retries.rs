@@ -1,16 +1,16 @@
 //! Commands that a server has temporarily rejected. They are retried together, in submission order.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::command_queue::{INTERNAL, PendingRequest};
-use crate::collections::SortedMap;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Retries {
     due_at: u64,
     /// Keyed by request ID and then by offset, since internal requests share one ID.
-    commands: SortedMap<(u64, u64), (PendingRequest, Vec<u8>)>,
+    commands: BTreeMap<(u64, u64), (PendingRequest, Vec<u8>)>,
     /// The latest rejection.
     pub(crate) cause: Option<String>,
 }

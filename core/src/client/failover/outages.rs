@@ -1,5 +1,6 @@
 //! With `fail_fast`: the servers whose last connection attempt failed. The client tries them in the background.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{PendingRequest, RequestKind};
@@ -7,7 +8,6 @@ use crate::client::connections::connection::{Connection, Purpose};
 use crate::client::context::Context;
 use crate::client::reports::error::Error;
 use crate::cluster::Address;
-use crate::collections::SortedMap;
 
 /// The least time in milliseconds between two background attempts. A connection's own backoff may be longer.
 const RETRY_MS: u64 = 250;
@@ -40,7 +40,7 @@ impl Target {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Outages {
     /// Each one's latest error, and when it last had a caller.
-    all: SortedMap<Target, (Error, u64)>,
+    all: BTreeMap<Target, (Error, u64)>,
     retry_at: u64,
     resumed_at: Option<u64>,
 }
@@ -53,7 +53,7 @@ impl Outages {
     /// Forgets all outages if the driver has paused.
     fn notice_pause(&mut self, now: u64) {
         if self.next_tick_ms().is_some_and(|at| now.saturating_sub(at) > PAUSE_MS) {
-            self.all = SortedMap::new();
+            self.all = BTreeMap::new();
             self.resumed_at = Some(now);
         }
     }

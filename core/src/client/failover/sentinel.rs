@@ -3,6 +3,7 @@
 //! The client listens to two sentinels for `+switch-master` and `+promoted-slave`, and to up to five while the master
 //! fails. Those events only prompt a lookup: a write goes to a server once a sentinel names it.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,7 +17,6 @@ use crate::client::reports::error::Error;
 use crate::client::reports::events::{Event, EventKind, Level};
 use crate::client::settings::config::{Config, LOOKUP_INTERVAL_MS, Servers};
 use crate::cluster::Address;
-use crate::collections::SortedMap;
 use crate::resp::Value;
 use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
 use crate::sentinel::{self, Millis};
@@ -26,9 +26,9 @@ pub(crate) struct Sentinels {
     pub(crate) discovery: Discovery,
     name: String,
     /// The connection that waits for each of discovery's requests.
-    waiting: SortedMap<u64, usize>,
+    waiting: BTreeMap<u64, usize>,
     /// The connection of each of discovery's links.
-    links: SortedMap<u64, usize>,
+    links: BTreeMap<u64, usize>,
     at_sentinels: Failures,
     at_servers: Failures,
     /// The settings for handshakes with sentinels.
@@ -69,8 +69,8 @@ impl Sentinels {
         Some(Self {
             discovery,
             name: name.clone(),
-            waiting: SortedMap::new(),
-            links: SortedMap::new(),
+            waiting: BTreeMap::new(),
+            links: BTreeMap::new(),
             at_sentinels: Failures::default(),
             at_servers: Failures::default(),
             config: config.for_sentinels(),

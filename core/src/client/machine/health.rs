@@ -3,6 +3,7 @@
 //! A `PING` there shows only that the server is alive: it may still hold a write, as after `CLIENT PAUSE WRITE`, or be
 //! receiving it. So the client asks what the server knows of the silent connections.
 
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -14,7 +15,6 @@ use crate::client::context::context;
 use crate::client::timeouts::client_list::{ClientList, Finding};
 use crate::client::timeouts::timers::GRACE_MS;
 use crate::cluster::Address;
-use crate::collections::SortedMap;
 use crate::resp::{with_slices, write_command};
 
 impl Client {
@@ -34,7 +34,7 @@ impl Client {
             self.close(index);
         }
         // For each server, the connections to ask it about.
-        let mut servers: SortedMap<Address, Vec<usize>> = SortedMap::new();
+        let mut servers: BTreeMap<Address, Vec<usize>> = BTreeMap::new();
         for (index, connection) in self.connections.iter().enumerate() {
             let is_in_doubt = self.timers().inquiry_at(connection).is_some_and(|at| at <= self.now);
             if is_in_doubt || connection.is_blocked() {

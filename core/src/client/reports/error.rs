@@ -10,7 +10,7 @@ use crate::sentinel::discovery::Failure;
 
 /// The reason why a request failed without a reply, or why an input was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// The settings lack a sentinel or seed address, or the master name.
@@ -268,7 +268,7 @@ impl Error {
 
 /// What has happened to the slot of a session that ends with [`Error::SessionMoved`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum MovedSlot {
     /// The slot is migrating, and the session has keys on both nodes.

@@ -7,6 +7,7 @@
 //! - Its key's TTL has not passed. Redis invalidates an expired key only when it gets around to deleting it.
 //! - It is younger than `cache_max_age_ms`.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{PendingRequest, RequestKind};
@@ -14,7 +15,6 @@ use crate::client::connections::pending_outputs::{Outbox, Queued};
 use crate::client::context::Context;
 use crate::client::reports::stats::Stats;
 use crate::client::settings::config::{Config, Servers};
-use crate::collections::SortedMap;
 use crate::command::{CommandFlag, CommandInfo, keys_of};
 use crate::resp::{View, write_command};
 
@@ -113,13 +113,13 @@ pub(crate) struct Cache {
     uses: u64,
     hit_count: u64,
     miss_count: u64,
-    entries: SortedMap<Vec<u8>, Vec<Entry>>,
+    entries: BTreeMap<Vec<u8>, Vec<Entry>>,
     /// The keys of the entries by their last use, for eviction.
-    order: SortedMap<u64, Vec<u8>>,
-    misses: SortedMap<u64, Miss>,
-    misses_by_key: SortedMap<Vec<u8>, Vec<u64>>,
+    order: BTreeMap<u64, Vec<u8>>,
+    misses: BTreeMap<u64, Miss>,
+    misses_by_key: BTreeMap<Vec<u8>, Vec<u64>>,
     /// For each socket, the time up to which all its invalidations have been read.
-    verified: SortedMap<u64, u64>,
+    verified: BTreeMap<u64, u64>,
 }
 
 impl Cache {
@@ -277,10 +277,10 @@ impl Cache {
 
     fn clear(&mut self) {
         self.bytes = 0;
-        self.entries = SortedMap::new();
-        self.order = SortedMap::new();
-        self.misses = SortedMap::new();
-        self.misses_by_key = SortedMap::new();
+        self.entries = BTreeMap::new();
+        self.order = BTreeMap::new();
+        self.misses = BTreeMap::new();
+        self.misses_by_key = BTreeMap::new();
     }
 
     /// Drops the entries whose invalidations would have come over a lost socket. Returns their number.

@@ -1,10 +1,10 @@
 //! Puts `key_prefix` before the keys and key patterns of commands, and removes it from the keys in replies.
 
 use alloc::borrow::Cow;
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::client::reports::error::{Error, display_name};
-use crate::collections::SortedMap;
 use crate::command::{CommandInfo, CommandName, KeyAccess, KeysError, keys_of};
 use crate::resp::Value;
 
@@ -12,9 +12,9 @@ use crate::resp::Value;
 pub(crate) struct KeyPrefix {
     prefix: Vec<u8>,
     /// The requests whose replies contain keys.
-    replies: SortedMap<u64, Keys>,
+    replies: BTreeMap<u64, Keys>,
     /// The commands that each session has queued since `MULTI`.
-    transactions: SortedMap<u64, Vec<Keys>>,
+    transactions: BTreeMap<u64, Vec<Keys>>,
 }
 
 /// Where a reply has keys.

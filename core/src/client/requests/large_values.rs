@@ -1,5 +1,6 @@
 //! Large arguments and replies, which stay in the driver's memory instead of being copied through the client.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -7,7 +8,6 @@ use core::ops::Range;
 use crate::client::cluster::state::caller_request;
 use crate::client::connections::pending_outputs::{Queued, UNBOUNDED};
 use crate::client::context::Context;
-use crate::collections::SortedMap;
 use crate::command::{CommandInfo, keys_of};
 use crate::resp::{Decoder, View, write_command};
 
@@ -18,7 +18,7 @@ pub const LARGE_VALUE: usize = 32 << 10;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct References {
     /// The index and length of each argument, by request.
-    requests: SortedMap<u64, Vec<(usize, usize)>>,
+    requests: BTreeMap<u64, Vec<(usize, usize)>>,
     /// The sum of those lengths.
     pub(crate) bytes: usize,
 }

@@ -1,10 +1,10 @@
 //! Commands for a chosen server, and the list of servers to choose from.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::cluster::{Address, NodeRole, SlotMap};
-use crate::collections::{SortedMap, SortedSet};
 use crate::resp::{Value, View};
 
 /// A selection of a deployment's data servers.
@@ -37,7 +37,7 @@ impl Nodes {
 
 /// The pending requests for a list of servers, each with the server that has answered, or else the first configured
 /// one.
-pub(super) type NodeLists = SortedMap<u64, (Nodes, Address)>;
+pub(super) type NodeLists = BTreeMap<u64, (Nodes, Address)>;
 
 /// Returns the servers in a reply to `ROLE` from `server`, which comes first.
 fn servers_in_role(reply: &View<'_>, server: Address) -> Vec<(Address, NodeRole)> {
@@ -67,6 +67,6 @@ pub(crate) fn list_nodes(reply: &View<'_>, (nodes, server): (Nodes, Address), is
         false => servers_in_role(reply, server),
     };
     let selected = servers.into_iter().filter(|(_, role)| nodes.includes(*role));
-    let sorted: SortedSet<Address> = selected.map(|(address, _)| address).collect();
+    let sorted: BTreeSet<Address> = selected.map(|(address, _)| address).collect();
     Value::Array(sorted.iter().map(|address| Value::bulk(address.to_string())).collect())
 }

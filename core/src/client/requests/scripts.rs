@@ -1,5 +1,6 @@
 //! Scripts: sent by their hash, and again with their source to a server that does not have them.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -8,7 +9,6 @@ use alloc::vec::Vec;
 use sha1_smol::Sha1;
 
 use crate::client::connections::command_queue::PendingRequest;
-use crate::collections::SortedMap;
 use crate::command::CommandName;
 
 /// The start of the server's own error. A script may return another `NOSCRIPT` error after it has written.
@@ -36,11 +36,11 @@ pub(crate) struct Script {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Scripts {
-    by_hash: SortedMap<Arc<[u8]>, Script>,
-    by_source: SortedMap<Arc<[u8]>, Script>,
+    by_hash: BTreeMap<Arc<[u8]>, Script>,
+    by_source: BTreeMap<Arc<[u8]>, Script>,
     bytes: usize,
     /// The requests whose `EVALSHA` is in flight, with their arguments from the number of keys on.
-    in_flight: SortedMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
+    in_flight: BTreeMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
 }
 
 impl Scripts {
@@ -59,8 +59,8 @@ impl Scripts {
 
     fn add(&mut self, source: &[u8]) -> Script {
         if self.bytes > MAX_BYTES {
-            self.by_hash = SortedMap::new();
-            self.by_source = SortedMap::new();
+            self.by_hash = BTreeMap::new();
+            self.by_source = BTreeMap::new();
             self.bytes = 0;
         }
         self.bytes += OVERHEAD + source.len();

@@ -1,5 +1,6 @@
 //! Numbers the callers' requests, and keeps what is needed to complete them.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::Range;
 
@@ -12,7 +13,6 @@ use crate::client::reports::error::Error;
 use crate::client::settings::config::Config;
 use crate::client::waits::writes::LeadingWait;
 use crate::cluster::Address;
-use crate::collections::SortedMap;
 use crate::command::{CommandCache, CommandTraits};
 
 /// The most requests whose servers are remembered for a driver that does not ask for them.
@@ -24,11 +24,11 @@ pub(crate) struct Requests {
     last_id: u64,
     commands: CommandCache,
     /// The server to which each request was last sent, if the driver wants to know.
-    peers: Option<SortedMap<u64, Address>>,
+    peers: Option<BTreeMap<u64, Address>>,
     pub(crate) scripts: Scripts,
     pub(crate) references: References,
     pub(crate) node_lists: NodeLists,
-    pub(crate) leading_waits: SortedMap<u64, LeadingWait>,
+    pub(crate) leading_waits: BTreeMap<u64, LeadingWait>,
     pub(crate) prefix: Option<KeyPrefix>,
     /// The timeout that the driver has set in place of the configured one.
     pub(crate) timeout_ms: Option<u64>,

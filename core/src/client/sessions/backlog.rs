@@ -1,6 +1,7 @@
 //! The sessions, and the pipelines with `WAIT`, that wait behind many others. They get no entry in the connection table
 //! yet, because most inputs visit all its entries.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::session::controls_transaction;
@@ -8,7 +9,6 @@ use crate::client::connections::command_queue::{PendingRequest, command_size};
 use crate::client::connections::connection::{Connection, State};
 use crate::client::connections::pool::Connections;
 use crate::client::settings::config::Config;
-use crate::collections::{SortedMap, SortedSet};
 
 /// The most entries of the table that wait for a socket before new callers join the backlog. It doubles each time that
 /// the pool has to grow.
@@ -25,11 +25,11 @@ pub(crate) struct Caller {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Backlog {
     /// By session, or by a pipeline's first request.
-    callers: SortedMap<u64, Caller>,
+    callers: BTreeMap<u64, Caller>,
     /// The caller of each request.
-    owners: SortedMap<u64, u64>,
+    owners: BTreeMap<u64, u64>,
     /// When the requests must leave at the latest, each with its caller.
-    deadlines: SortedSet<(u64, u64)>,
+    deadlines: BTreeSet<(u64, u64)>,
     bytes: usize,
     /// Whether there is no `max_connections`, so that every caller must get a connection in time.
     is_unlimited: bool,

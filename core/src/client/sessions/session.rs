@@ -1,5 +1,6 @@
 //! Sessions: a connection reserved for one caller, on which `WATCH`, `MULTI` and `EXEC` are sent unchanged.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
@@ -10,7 +11,6 @@ use crate::client::context::Context;
 use crate::client::reports::error::{Error, MovedSlot};
 use crate::client::waits::shared::SharedWaits;
 use crate::cluster::{Address, Redirect, key_slot};
-use crate::collections::SortedMap;
 use crate::command::{Binding, CommandName, keys_of, spans_shards};
 use crate::resp::{Decoder, write_command};
 
@@ -227,7 +227,7 @@ pub(crate) struct Place {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Sessions(SortedMap<u64, Session>);
+pub(crate) struct Sessions(BTreeMap<u64, Session>);
 
 impl Sessions {
     /// Starts a session, and returns its connection.

@@ -1,8 +1,9 @@
 //! Reads what a server says about one of the client's sockets in its reply to `CLIENT LIST`.
 
+use alloc::collections::BTreeMap;
+
 use crate::client::connections::connection::Socket;
 use crate::client::settings::config::Config;
-use crate::collections::SortedMap;
 
 /// A server rounds its times down to seconds, and takes them from a clock that it updates ten times a second.
 const ROUNDING_MS: u64 = 2_000;
@@ -25,7 +26,7 @@ struct Entry {
     has_memory: bool,
 }
 
-pub(crate) struct ClientList(SortedMap<u64, Entry>);
+pub(crate) struct ClientList(BTreeMap<u64, Entry>);
 
 impl ClientList {
     /// Returns `None` unless the reply has Redis' format.

@@ -4,6 +4,7 @@
 //! Equal calls share a send. The commands behind it stay unsent, and move to another connection if it takes long.
 //! A call whose send has reached no primary starts again, because the primaries and the lost writes may have changed.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -19,7 +20,6 @@ use crate::client::context::Context;
 use crate::client::reports::error::Error;
 use crate::client::settings::config::Servers;
 use crate::cluster::{Address, Redirect};
-use crate::collections::{SortedMap, SortedSet};
 use crate::random::Random;
 use crate::resp::{Value, View, write_command};
 
@@ -87,7 +87,7 @@ impl Wait {
     }
 
     /// Records its timeout, and returns the error. `sends` has the connection of each send.
-    fn time_out(&self, cx: &mut Context<'_>, sends: &SortedMap<u64, usize>) -> Error {
+    fn time_out(&self, cx: &mut Context<'_>, sends: &BTreeMap<u64, usize>) -> Error {
         let index = self.parts.iter().find_map(|part| sends.get(&part.send?));
         let Connection { address, queue, .. } = &cx.connections[index.copied().unwrap_or(cx.connections.shared())];
         let is_sent = index.is_some() && queue.shared_wait().is_some_and(|send| queue.is_sent(send));
@@ -107,7 +107,7 @@ pub(crate) struct SharedWaits {
     pub(crate) writes: Writes,
     calls: Vec<Wait>,
     /// The connection of each send in flight.
-    sends: SortedMap<u64, usize>,
+    sends: BTreeMap<u64, usize>,
     last_send: u64,
 }
 
@@ -233,7 +233,7 @@ impl SharedWaits {
             .cluster
             .as_deref()
             .map_or_else(|| [cx.config.servers.first().clone()].into(), Cluster::primaries);
-        let mut written = SortedSet::new();
+        let mut written = BTreeSet::new();
         if cx.cluster.is_some() {
             written.extend(writers(cx.connections).map(|other| other.address.clone()));
         }
@@ -278,7 +278,7 @@ impl SharedWaits {
     /// Sends the parts whose shared connection has no `WAIT` in flight.
     fn send_parts(&mut self, cx: &mut Context<'_>) {
         // For each connection: the send, its first call, and whether a pipeline needs a barrier.
-        let mut batches: SortedMap<usize, (u64, &Wait, bool)> = SortedMap::new();
+        let mut batches: BTreeMap<usize, (u64, &Wait, bool)> = BTreeMap::new();
         let mut assigned = Vec::new();
         for (position, call) in self.calls.iter().enumerate() {
             for (number, part) in call.parts.iter().enumerate().filter(|(_, part)| part.send.is_none()) {
@@ -302,7 +302,7 @@ impl SharedWaits {
                 }
             }
         }
-        let mut required = SortedMap::new();
+        let mut required = BTreeMap::new();
         for (&index, &(send, call, is_forced)) in batches.iter() {
             // A name may lead to another server by the time that a second connection is needed.
             if self.writes.latest() > 0 && matches!(cx.config.servers, Servers::One(_)) {

@@ -8,7 +8,7 @@ use super::wire::{HEADER_LENGTH, LIGHT_LENGTH, check_start};
 
 /// An incremental decoder for the bytes of one cluster bus connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct BusDecoder {
     buffer: Vec<u8>,
     /// The offset of the next message in `buffer`.

@@ -2,7 +2,7 @@
 
 /// An error in decoding a cluster bus message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum BusError {
     /// The message does not begin with `RCmb`. A server closes the connection.

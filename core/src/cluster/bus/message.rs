@@ -10,7 +10,7 @@ use super::slots::SlotSet;
 
 /// A message of the cluster bus.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message {
     /// The sender's identity and state.
     pub header: Header,
@@ -20,7 +20,7 @@ pub struct Message {
 
 /// The header of every cluster bus message: the sender's identity and state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Header {
     /// The sender's client port. It is the TLS port if the bus uses TLS.
     pub port: u16,
@@ -76,7 +76,7 @@ impl Header {
 
 /// The type and content of a cluster bus message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Body {
     /// `PING`: a heartbeat, which the receiver answers with a pong.
@@ -159,7 +159,7 @@ impl Body {
 
 /// A cluster bus message type, with its number on the wire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[repr(u16)]
 #[non_exhaustive]
@@ -224,7 +224,7 @@ impl MessageKind {
 
 /// The content of a ping, pong or meet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ping {
     /// The sender's view of some other nodes.
     pub gossip: Vec<Gossip>,
@@ -234,7 +234,7 @@ pub struct Ping {
 
 /// A gossip entry: the sender's view of another node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Gossip {
     /// The ID of the described node.
     pub node: NodeId,
@@ -258,7 +258,7 @@ pub struct Gossip {
 
 /// A ping extension: optional data that not every server version sends.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Extension {
     /// The extension type: [`HOSTNAME`](Self::HOSTNAME), or a type that a later version added.
     pub kind: u16,

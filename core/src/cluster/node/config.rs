@@ -8,7 +8,7 @@ use crate::cluster::bus::NodeId;
 
 /// The server whose rules a node follows where Redis and Valkey differ.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
     /// Redis 7.0.15. Failure reports from masters without slots count towards the quorum, although those masters do not
@@ -24,7 +24,7 @@ pub enum Profile {
 
 /// The settings of a cluster [`Node`](super::Node). Names follow `redis.conf`, without the prefix `cluster-`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
     /// The server whose rules apply where Redis and Valkey differ. Default [`Profile::Redis`].
     pub profile: Profile,

@@ -7,7 +7,7 @@ use crate::cluster::bus::{Body, MessageFlags, NodeFlags};
 
 /// This node's latest or scheduled election.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Election {
     /// The start time, or 0 if there has been no election.
     pub(super) time: Millis,

@@ -7,7 +7,7 @@ use crate::cluster::bus::BusError;
 
 /// The reason why a cluster node rejected an input. The node's state is unchanged, except after a bus error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// A setting is outside its range.

@@ -15,7 +15,7 @@ use crate::cluster::bus::{Extension, NodeId};
 
 /// A node's identifiers other than its node ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Labels {
     pub(super) shard: Option<NodeId>,
     human_name: String,

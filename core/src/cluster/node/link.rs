@@ -12,7 +12,7 @@ use crate::cluster::bus::{Body, BusDecoder, Message, MessageFlags, MessageKind, 
 const MAX_WAITING: usize = 1_024;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
     /// The peer at the other end, if known.
     pub(super) peer: Option<PeerIndex>,

@@ -1,7 +1,7 @@
 //! The node's state machine: inputs are methods, and outputs are drained with [`Node::poll`].
 
 use alloc::borrow::ToOwned;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::config::Config;
@@ -14,7 +14,6 @@ use super::peer::{Peer, PeerIndex, SlotTable};
 use super::trace::Trace;
 use crate::cluster::bus::{Body, BusError, Message, MessageFlags, NodeFlags, NodeId, SlotSet};
 use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
-use crate::collections::SortedMap;
 use crate::random::Random;
 use crate::resp::Value;
 
@@ -29,7 +28,7 @@ pub type Ticket = u64;
 
 /// The state of a replica's replication link to its master. Ignored on a master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ReplicationLink {
     /// The replication link is up.
@@ -46,7 +45,7 @@ pub enum ReplicationLink {
 
 /// A Redis Cluster node, as a state machine without IO. See the [module](super) for the contract.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Node {
     pub(super) config: Config,
     pub(super) random: Random,
@@ -62,23 +61,23 @@ pub struct Node {
     pub(super) owners: SlotTable,
     /// Slots that their owner no longer claims, and that no other node has claimed yet.
     pub(super) unclaimed: SlotSet,
-    pub(super) migrating: SortedMap<u16, PeerIndex>,
-    pub(super) importing: SortedMap<u16, PeerIndex>,
+    pub(super) migrating: BTreeMap<u16, PeerIndex>,
+    pub(super) importing: BTreeMap<u16, PeerIndex>,
     /// The key count of each non-empty slot.
-    pub(super) keys: SortedMap<u16, u64>,
+    pub(super) keys: BTreeMap<u16, u64>,
     pub(super) current_epoch: u64,
     pub(super) last_vote_epoch: u64,
     pub(super) state: ClusterState,
     /// The number of masters with slots.
     pub(super) size: u32,
-    pub(super) links: SortedMap<LinkId, Link>,
+    pub(super) links: BTreeMap<LinkId, Link>,
     pub(super) next_link: LinkId,
     pub(super) ticks: u64,
     pub(super) suspects: usize,
     pub(super) first_state_check: Option<Millis>,
     pub(super) among_minority: Option<Millis>,
     /// The blacklist: nodes that must not be added again, each with its expiry in seconds of Unix time.
-    pub(super) forgotten: SortedMap<NodeId, u64>,
+    pub(super) forgotten: BTreeMap<NodeId, u64>,
     pub(super) election: Election,
     pub(super) manual: ManualFailover,
     pub(super) offset: u64,
@@ -100,7 +99,7 @@ pub struct Node {
 
 /// Work deferred to the end of an input (`clusterBeforeSleep`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Todo {
     pub(super) manual_failover: bool,
     pub(super) failover: bool,
@@ -111,7 +110,7 @@ pub(super) struct Todo {
 
 /// An entry of the output queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(
     clippy::large_enum_variant,
     reason = "nearly all of them are outputs, and boxing each would cost more"
@@ -164,20 +163,20 @@ impl Node {
             no_slots: SlotSet::new(),
             owners: SlotTable::new(),
             unclaimed: SlotSet::new(),
-            migrating: SortedMap::new(),
-            importing: SortedMap::new(),
-            keys: SortedMap::new(),
+            migrating: BTreeMap::new(),
+            importing: BTreeMap::new(),
+            keys: BTreeMap::new(),
             current_epoch: 0,
             last_vote_epoch: 0,
             state: ClusterState::Fail,
             size: 1,
-            links: SortedMap::new(),
+            links: BTreeMap::new(),
             next_link: 1,
             ticks: 0,
             suspects: 0,
             first_state_check: None,
             among_minority: None,
-            forgotten: SortedMap::new(),
+            forgotten: BTreeMap::new(),
             election: Election::default(),
             manual: ManualFailover::default(),
             offset: 0,

@@ -13,7 +13,7 @@ use super::command::{error, ok};
 const TIMEOUT: Millis = 5_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct ManualFailover {
     /// The deadline, or 0 if no manual failover is in progress.
     pub(super) end: Millis,

@@ -9,7 +9,7 @@ use crate::cluster::bus::{Message, NodeId, SlotSet};
 
 /// The state of the cluster as one node sees it (`cluster_state`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ClusterState {
     /// The cluster is up, and the node serves its slots.
@@ -20,7 +20,7 @@ pub enum ClusterState {
 
 /// An action that the driver must carry out for a cluster node, or an event that it may observe.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// Open a connection to another node's cluster bus. Report the result with

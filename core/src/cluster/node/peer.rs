@@ -14,7 +14,7 @@ use crate::cluster::bus::{Extension, NodeFlags, NodeId, SlotSet};
 pub(super) type PeerIndex = usize;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Peer {
     pub(super) id: NodeId,
     pub(super) created: Millis,

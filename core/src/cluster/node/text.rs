@@ -10,7 +10,6 @@ use super::output::ClusterState;
 use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::{MessageKind, NodeFlags};
-use crate::collections::SharedSort;
 use crate::resp::Value;
 
 impl Node {
@@ -87,7 +86,7 @@ impl Node {
             .filter(|(slot, _)| !self.migrating.contains_key(slot));
         let mut open: Vec<(u16, &str, PeerIndex)> = migrating.collect();
         open.extend(importing.map(|(slot, index)| (*slot, "-<-", *index)));
-        open.shared_sort();
+        open.sort();
         for (slot, arrow, index) in open {
             let _ = write!(line, " [{slot}{arrow}{}]", self.peers[index].id);
         }

@@ -1,6 +1,7 @@
 //! Finds stray keys: those that a primary holds outside its own slots. A failover during a move leaves them behind,
 //! often without an open slot.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,7 +17,6 @@ use super::task::{Kind, Task};
 use super::{Goal, Remedy};
 use crate::cluster::bus::SlotSet;
 use crate::cluster::{OpenWay, SLOTS, key_slot};
-use crate::collections::SortedMap;
 use crate::resp::Value;
 
 /// Up to this size, listing a database's keys is cheaper than a count for each slot.
@@ -28,7 +28,7 @@ pub(super) struct Census {
     fingerprint: u64,
     links: Vec<u64>,
     /// The number of stray keys, by slot and link.
-    pub(super) strays: SortedMap<(u16, u64), u64>,
+    pub(super) strays: BTreeMap<(u16, u64), u64>,
 }
 
 /// A query of one primary's database.
@@ -95,7 +95,7 @@ impl Planner {
         }) {
             return true;
         }
-        let strays = SortedMap::new();
+        let strays = BTreeMap::new();
         self.census = Some(Census {
             fingerprint,
             links,

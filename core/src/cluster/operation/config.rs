@@ -14,7 +14,7 @@ use crate::cluster::{Address, SLOTS};
 /// A node is named by its ID or as `host:port`. Where a primary is expected, a replica stands for its primary, so a
 /// goal stays valid after a failover.
 #[derive(Clone, Debug, PartialEq)]
-#[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(rename_all = "snake_case"))]
+#[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Goal {
     /// Lists the cluster's problems, and changes nothing.
@@ -79,7 +79,7 @@ impl Goal {
 
 /// The settings of a cluster operation.
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(default))]
 #[non_exhaustive]
 pub struct Config {
     /// The nodes through which the others are found. For a new cluster, all its nodes.

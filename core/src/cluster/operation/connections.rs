@@ -1,6 +1,6 @@
 //! One connection per address, each with at most one pipeline in flight.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use super::obstacle::{Obstacle, require_success};
 use super::{Cause, Output};
 use crate::cluster::Address;
-use crate::collections::SortedMap;
 use crate::resp::{Decoder, Value, write_command};
 
 /// A connection to a node. While it lasts, the node has not restarted, and no other has taken its address.
@@ -88,7 +87,7 @@ impl Request {
 
 #[derive(Clone)]
 pub(super) struct Connections {
-    open: SortedMap<u64, Connection>,
+    open: BTreeMap<u64, Connection>,
     last_link: u64,
     login: Pipeline,
     pub(super) outputs: VecDeque<Output>,
@@ -98,7 +97,7 @@ pub(super) struct Connections {
 impl Connections {
     pub(super) fn new(login: &[&str]) -> Self {
         Self {
-            open: SortedMap::new(),
+            open: BTreeMap::new(),
             last_link: 0,
             login: match login {
                 [] => Pipeline::default(),

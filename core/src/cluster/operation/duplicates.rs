@@ -12,8 +12,7 @@ use super::obstacle::{Obstacle, is_error_with, require_success, text};
 use super::planner::Planner;
 use super::task::{Kind, Task};
 use crate::cluster::{key_slot, tag_for_slot};
-use crate::collections::SharedSort;
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 use crate::resp::{Bytes, Value};
 
 #[derive(Clone)]
@@ -72,7 +71,7 @@ impl Reader {
             let elements = value.items().chunks(width);
             let parts = elements.map(|items| [items.first(), items.last()].map(|item| item?.as_bytes()));
             let mut parts = Vec::from_iter(parts);
-            parts.shared_sort();
+            parts.sort();
             parts
         }
         match self.unordered {

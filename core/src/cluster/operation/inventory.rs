@@ -1,5 +1,6 @@
 //! Counts the keys of the slots that are to move, and measures them if their size could matter.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
@@ -13,7 +14,6 @@ use super::planner::Planner;
 use super::sizes::Measurement;
 use super::status::Status;
 use super::task::{Kind, Task};
-use crate::collections::SortedMap;
 use crate::resp::Value;
 
 /// The number of keys that one pipeline aims to measure, and the most of one slot. Further keys count as average ones.
@@ -25,7 +25,7 @@ const TABLE_BYTES_PER_KEY: u64 = 32;
 
 #[derive(Clone, Default)]
 pub(super) struct Inventory {
-    slots: SortedMap<u16, Contents>,
+    slots: BTreeMap<u16, Contents>,
     /// The keys of the planned slots that have arrived.
     pub(super) keys_arrived: u64,
     /// The keys that have moved since a slot last arrived.

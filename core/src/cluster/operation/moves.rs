@@ -1,5 +1,6 @@
 //! Chooses the slots that a goal moves, and tracks which have arrived.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,7 +15,6 @@ use super::survey::Survey;
 use super::{Cause, Goal};
 use crate::cluster::planning::{self, Balance, PlanningError, SlotMove};
 use crate::cluster::{OpenWay, Shard, SlotMap};
-use crate::collections::{SharedSort, SortedSet};
 
 /// Slots that are to end in one shard. Their sources are looked up anew for each batch.
 #[derive(Clone)]
@@ -116,7 +116,7 @@ impl Planner {
                 pairs.push((one.from.clone(), one.to.clone()));
             }
         }
-        moves.shared_sort_by_key(|one| (index_in(&pairs, one), one.slot));
+        moves.sort_by_key(|one| (index_in(&pairs, one), one.slot));
         let groups = moves.chunk_by(|one, next| (&one.from, &one.to) == (&next.from, &next.to));
         let mut plan = self.plan.take().unwrap_or_default();
         for (group, (from, to)) in groups.zip(pairs) {
@@ -164,7 +164,7 @@ impl Planner {
         match &self.goal {
             Goal::MoveSlots { slots, to } => {
                 let to = primary(to)?;
-                let owned = SortedSet::from_iter(slots.iter().copied()).into_iter();
+                let owned = BTreeSet::from_iter(slots.iter().copied()).into_iter();
                 let moves = owned.filter_map(|slot| Some(slot_move(slot, settled_owner(survey, slot)?, to)));
                 Ok(moves.filter(|one| one.from != one.to).collect())
             }
@@ -257,7 +257,7 @@ fn settled_owner(survey: &Survey, slot: u16) -> Option<&Status> {
 }
 
 fn settled_slots(survey: &Survey, node: &Status) -> Vec<u16> {
-    let candidates = SortedSet::from_iter(node.slots.iter().copied().chain(survey.open_slots()));
+    let candidates = BTreeSet::from_iter(node.slots.iter().copied().chain(survey.open_slots()));
     let is_own = |slot: &u16| settled_owner(survey, *slot).is_some_and(|owner| owner.id() == node.id());
     candidates.into_iter().filter(is_own).collect()
 }

@@ -1,7 +1,7 @@
 //! Decides the next step from each survey. Nothing here outlives the operation, so none of it is needed for safety
 //! after a crash.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -21,7 +21,6 @@ use super::task::Task;
 use super::transfer::Drained;
 use super::{Cause, Config, Goal, NodeSummary, Remedy, Report};
 use crate::cluster::bus::SlotSet;
-use crate::collections::SortedMap;
 
 #[derive(Clone)]
 pub(super) struct Planner {
@@ -47,7 +46,7 @@ pub(super) struct Planner {
     /// The ID of the node to remove.
     pub(super) leaving: Option<String>,
     /// The primary that each node last replicated. A dead primary's successor is among them.
-    replicated: SortedMap<String, String>,
+    replicated: BTreeMap<String, String>,
     pub(super) census: Option<Census>,
     pub(super) repairs: Repairs,
     pub(super) drained: Option<Drained>,
@@ -61,7 +60,7 @@ pub(super) struct Planner {
     pub(super) inventory: Inventory,
     pub(super) checked: Vec<Checked>,
     /// The bytes that each link's node has got since the last survey. In a dry run, those that repairs would send it.
-    pub(super) arrivals: SortedMap<u64, u64>,
+    pub(super) arrivals: BTreeMap<u64, u64>,
     pub(super) evictions: Vec<Evictions>,
     pub(super) retries: Retries,
     /// The latest failure of a task since the last progress.
@@ -87,7 +86,7 @@ impl Planner {
             has_progressed: false,
             plan: None,
             leaving: None,
-            replicated: SortedMap::new(),
+            replicated: BTreeMap::new(),
             census: None,
             repairs: Repairs::default(),
             drained: None,
@@ -97,7 +96,7 @@ impl Planner {
             is_atomic: false,
             inventory: Inventory::default(),
             checked: Vec::new(),
-            arrivals: SortedMap::new(),
+            arrivals: BTreeMap::new(),
             evictions: Vec::new(),
             retries: Retries::default(),
             last_failure: None,
@@ -115,7 +114,7 @@ impl Planner {
         self.opened = unowned.chain(survey.open_slots()).collect();
         self.repairs.is_gathering = false;
         if !self.is_read_only() {
-            self.arrivals = SortedMap::new();
+            self.arrivals = BTreeMap::new();
         }
         self.observe_evictions(survey);
         survey
@@ -149,7 +148,7 @@ impl Planner {
         self.tasks.clear();
         self.checked.clear();
         self.repairs.abandon_rehearsal();
-        self.arrivals = SortedMap::new();
+        self.arrivals = BTreeMap::new();
         (self.census, self.drained) = (None, None);
         self.last_failure = Some(obstacle.clone());
         obstacle

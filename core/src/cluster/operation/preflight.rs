@@ -15,7 +15,6 @@ use super::status::Status;
 use super::survey::Survey;
 use super::task::{Kind, Task};
 use crate::cluster::{Address, OpenWay};
-use crate::collections::SharedSort;
 use crate::resp::Value;
 
 /// The number of slots in which a probe looks for a key.
@@ -109,7 +108,7 @@ impl Planner {
                 .push_back(Task::new(&to.peer, query, Kind::Limits { largest, has_replicas }));
         }
         if checked.is_probed {
-            candidates.shared_sort_by_key(|slot| self.inventory.of(*slot).largest);
+            candidates.sort_by_key(|slot| self.inventory.of(*slot).largest);
             candidates.truncate(PROBED_SLOTS);
             // Any of the source's keys serves as a probe.
             if candidates

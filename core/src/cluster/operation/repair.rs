@@ -1,5 +1,6 @@
 //! Brings every slot to one owner that all nodes know, and that has all its keys.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -17,7 +18,6 @@ use super::transfer::{MAX_OPEN_SLOTS, first_batch};
 use crate::cluster::bus::SlotSet;
 use crate::cluster::planning::PlanningError;
 use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SLOTS};
-use crate::collections::{SortedMap, SortedSet};
 
 /// How long gossip may take to correct a node's view.
 const GOSSIP_MS: u64 = 1_000;
@@ -288,7 +288,7 @@ impl Planner {
     }
 
     fn needed_repairs<'a>(&self, survey: &'a Survey, unowned: &[u16]) -> Result<Vec<Repair<'a>>, Obstacle> {
-        let mut repairs = SortedMap::new();
+        let mut repairs = BTreeMap::new();
         let mut add = |action, from: &'a Status, to: &'a Status, slot| {
             let repair = Repair {
                 action,
@@ -326,7 +326,7 @@ impl Planner {
             .iter()
             .flat_map(|census| census.strays.keys())
             .map(|(slot, _)| *slot);
-        for slot in survey.open_slots().chain(strays).collect::<SortedSet<u16>>() {
+        for slot in survey.open_slots().chain(strays).collect::<BTreeSet<u16>>() {
             if !self.repairs.planned.contains(slot)
                 && let Some(owner) = survey.owner(slot)
                 && let Some((action, from, to)) = self.repair_of(survey, owner, slot)?

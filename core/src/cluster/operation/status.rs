@@ -10,7 +10,6 @@ use super::connections::{Peer, Pipeline};
 use super::dialect::{FINAL_STATES, Servers, field};
 use super::obstacle::{Obstacle, require_success, text};
 use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SlotMap, SlotRange};
-use crate::collections::SharedSort;
 use crate::resp::Value;
 
 /// The default of `cluster-node-timeout`, for servers that forbid `CONFIG`.
@@ -78,7 +77,7 @@ impl Status {
         let ranges = map.ranges();
         let is_mine = |range: &&SlotRange| map.node_for_slot(*range.slots.start()).is_some_and(|node| node.myself);
         let mut open = Vec::from_iter(map.open_slots().iter().map(|open| open.slot).zip(0..));
-        open.shared_sort();
+        open.sort();
         let timeout = timeout.items().last().and_then(|value| text(value).parse::<u32>().ok());
         let local = text(client);
         let local = local

@@ -1,5 +1,6 @@
 //! Asks every node for its view, starting from the seeds.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,8 +11,7 @@ use super::dialect::Servers;
 use super::obstacle::{Obstacle, Wait};
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
 use crate::cluster::{Address, ClusterNode, SLOTS};
-use crate::collections::{SharedSort, SortedMap};
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 
 const MAX_TIMEOUT_MS: u64 = 3_000;
 
@@ -23,9 +23,9 @@ pub(super) struct Surveyor {
     named: Vec<Address>,
     /// The members that last answered. They lead to the cluster while the seeds are down.
     known: Vec<(Address, ClusterNode)>,
-    dialects: SortedMap<Address, Option<Servers>>,
-    answers: SortedMap<Address, Status>,
-    failures: SortedMap<Address, Obstacle>,
+    dialects: BTreeMap<Address, Option<Servers>>,
+    answers: BTreeMap<Address, Status>,
+    failures: BTreeMap<Address, Obstacle>,
     timeout_ms: u64,
     pub(super) started: u64,
 }
@@ -42,7 +42,7 @@ impl Surveyor {
 
     /// Includes the addresses that have failed in the next survey. Until then, a dead node costs no further timeout.
     pub(super) fn retry_failures(&mut self) {
-        self.failures = SortedMap::new();
+        self.failures = BTreeMap::new();
     }
 
     pub(super) fn record(&mut self, peer: Peer, replies: Replies) {
@@ -67,7 +67,7 @@ impl Surveyor {
         let listed = absent
             .iter()
             .filter_map(|node| Some((node.address.as_ref()?, node.hostname.as_ref())));
-        let mut missing = SortedMap::new();
+        let mut missing = BTreeMap::new();
         for (address, hostname) in given.chain(known).chain(listed) {
             if self.answers.get(address).is_none() && self.failures.get(address).is_none() {
                 missing.entry(address).or_insert(hostname);
@@ -83,7 +83,7 @@ impl Surveyor {
 
     /// Returns the addresses of the members that have answered, and their lines about all other members.
     fn members(&self) -> (Vec<Address>, Vec<ClusterNode>) {
-        let mut by_id = SortedMap::new();
+        let mut by_id = BTreeMap::new();
         for (_, status) in self.answers.iter() {
             by_id.entry(status.id()).or_insert(status);
         }
@@ -92,7 +92,7 @@ impl Surveyor {
         // A node that was removed or reset knows no slots.
         let first = known.chain(seeds).find(|status| !status.ranges.is_empty());
         let mut pending = Vec::from_iter(first);
-        let (mut members, mut absent) = (SortedMap::new(), Vec::new());
+        let (mut members, mut absent) = (BTreeMap::new(), Vec::new());
         while let Some(status) = pending.pop() {
             if members.insert(status.id(), status.address()).is_none() {
                 for node in status.map.nodes() {
@@ -125,7 +125,7 @@ impl Surveyor {
         }
         // Keep the most hopeful line about each node.
         let rank = |node: &ClusterNode| (node.id.clone(), node.address.is_none(), node.health);
-        absent.shared_sort_by_key(rank);
+        absent.sort_by_key(rank);
         absent.dedup_by(|node, kept| node.id == kept.id);
         let rest = core::mem::take(&mut self.answers);
         let outsiders = rest
@@ -158,7 +158,7 @@ pub(super) struct Survey {
     /// The nodes that answered, and that no member knows.
     pub(super) outsiders: Vec<Status>,
     processes: Vec<Process>,
-    failures: SortedMap<Address, Obstacle>,
+    failures: BTreeMap<Address, Obstacle>,
     /// For each slot, the index of a node that claims it.
     owners: Vec<u16>,
 }

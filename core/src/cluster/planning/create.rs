@@ -1,16 +1,16 @@
 //! Plans a new cluster (`redis-cli --cluster create`).
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
 use super::{PlanningError, placement};
 use crate::cluster::SLOTS;
 use crate::cluster::address::Address;
-use crate::collections::SortedSet;
 
 /// The assignment of roles and slots in a new cluster. Nodes are indices into the list that was planned for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Creation {
     /// The node index of each primary, with its range of slots.
     pub primaries: Vec<(usize, RangeInclusive<u16>)>,
@@ -49,7 +49,7 @@ pub(crate) fn create_at_least(
     replicas: usize,
     seed: u64,
 ) -> Result<Creation, PlanningError> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     if let Some(twice) = nodes
         .iter()
         .find(|node| !seen.insert((crate::host::normalized(&node.host), node.port)))

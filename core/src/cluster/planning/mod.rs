@@ -87,7 +87,7 @@ impl PlanningError {
 
 /// The move of one slot from one primary to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotMove {
     /// The hash slot, from 0 to 16383.
     pub slot: u16,

@@ -1,12 +1,11 @@
 //! Spreads the nodes of a new cluster's shards over hosts. `hosts` has a number for the host of each node, and a replica
 //! is a pair of node indices: its own and its primary's.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
-use crate::collections::SortedMap;
 use crate::host::normalized;
 use crate::random::Random;
 
@@ -17,7 +16,7 @@ const SWAPS_PER_NODE: usize = 500;
 /// Numbers the hosts in the order of their names, and returns the number of each node's host.
 pub(super) fn host_numbers(nodes: &[Address]) -> Vec<usize> {
     let names: Vec<String> = nodes.iter().map(|node| normalized(&node.host)).collect();
-    let mut numbers = SortedMap::new();
+    let mut numbers = BTreeMap::new();
     for name in &names {
         numbers.insert(name, 0);
     }
@@ -93,7 +92,7 @@ struct Layout<'a> {
     /// For each primary, the indices into `replicas` of its own.
     shards: Vec<Vec<usize>>,
     /// The groups that have a penalty.
-    offenders: SortedMap<Group, u64>,
+    offenders: BTreeMap<Group, u64>,
     penalty: u64,
 }
 
@@ -103,7 +102,7 @@ impl<'a> Layout<'a> {
             hosts,
             replicas,
             shards: alloc::vec![Vec::new(); hosts.len()],
-            offenders: SortedMap::new(),
+            offenders: BTreeMap::new(),
             penalty: 0,
         };
         for index in 0..layout.replicas.len() {

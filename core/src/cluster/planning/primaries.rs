@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use super::PlanningError;
 use crate::cluster::map::{ClusterNode, Health, SlotMap};
 use crate::cluster::{Address, SLOTS};
-use crate::collections::SharedSort;
 
 /// A primary with its slots, in order.
 pub(super) struct Primary<'a> {
@@ -49,7 +48,7 @@ pub(super) fn primaries(map: &SlotMap) -> Vec<Primary<'_>> {
             primaries.push((shard.primary, Primary { name, node, slots }));
         }
     }
-    primaries.shared_sort_by_key(|(index, primary)| (!primary.node.myself, *index));
+    primaries.sort_by_key(|(index, primary)| (!primary.node.myself, *index));
     primaries.into_iter().map(|(_, primary)| primary).collect()
 }
 

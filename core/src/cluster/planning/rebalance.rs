@@ -7,11 +7,10 @@ use super::primaries::{find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::SLOTS;
 use crate::cluster::map::SlotMap;
-use crate::collections::SharedSort;
 
 /// The settings for rebalancing a cluster.
 #[derive(Clone, Debug, PartialEq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Balance {
     /// The weights of primaries, by node ID. An unlisted primary has weight 1. A primary with weight 0 gives up all its
     /// slots.
@@ -122,7 +121,7 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
             break;
         }
     }
-    participants.shared_sort_by_key(|participant| participant.balance);
+    participants.sort_by_key(|participant| participant.balance);
     Ok(exchange(&mut participants))
 }
 

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 use super::primaries::{Primary, find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::map::SlotMap;
-use crate::collections::SharedSort;
 
 /// Chooses `slots` slots to move to the primary `to`, as `redis-cli --cluster reshard` does. Each source in `from`
 /// contributes in proportion to its slot count, lowest slots first. Nodes are given by ID. If `from` is empty, all
@@ -61,7 +60,7 @@ pub(crate) fn sources<'a>(
     if from.is_empty() {
         indexes.extend((0..primaries.len()).filter(|index| *index != target));
     }
-    indexes.shared_sort_by_key(|index| core::cmp::Reverse(primaries[*index].slots.len()));
+    indexes.sort_by_key(|index| core::cmp::Reverse(primaries[*index].slots.len()));
     Ok(indexes.into_iter().map(|index| &primaries[index]).collect())
 }
 

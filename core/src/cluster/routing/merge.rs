@@ -9,7 +9,7 @@ use crate::resp::Value;
 
 /// A failed part of a command that was split or sent to several nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PartFailure {
     /// The index of the part in the plan.
     pub part: usize,
@@ -19,7 +19,7 @@ pub struct PartFailure {
 
 /// The type of reply that a command's response policy requires from each part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Expected {
     /// An integer, or an array of integers with the same length in all parts.
@@ -39,7 +39,7 @@ impl fmt::Display for Expected {
 
 /// The reason why the replies to a command's parts cannot be merged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum MergeError {
     /// The number of replies differs from the number of parts.

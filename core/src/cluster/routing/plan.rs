@@ -57,7 +57,7 @@ impl PlanError {
 
 /// The part of the cluster that a command addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Scope {
     /// The command has no keys, and any node can serve it.
     AnyNode,
@@ -73,7 +73,7 @@ pub enum Scope {
 
 /// The part of a command that is sent to one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Part {
     /// The hash slot of this part's keys, if it has any.
     pub slot: Option<u16>,

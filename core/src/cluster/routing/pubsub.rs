@@ -1,17 +1,16 @@
 //! Tracks sharded pub/sub subscriptions, and moves them when their slots move.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
 use crate::cluster::key_slot;
 use crate::cluster::map::SlotMap;
-use crate::collections::{SortedMap, SortedSet};
 use crate::resp::Value;
 
 /// An output of [`ShardSubscriptions`]. Carry out the outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum SubscriptionOutput {
     /// Send `SSUBSCRIBE` with these channels, all of one slot, to a node.
@@ -51,7 +50,7 @@ pub enum SubscriptionOutput {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum ChannelState {
     /// No `SSUBSCRIBE` was sent yet.
     Wanted,
@@ -63,7 +62,7 @@ enum ChannelState {
 }
 
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Channel {
     node: Option<Address>,
     #[cfg_attr(feature = "serde", serde(rename = "standing"))]
@@ -93,13 +92,13 @@ struct Channel {
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Subscribe { node, .. }) if node == b));
 /// ```
 #[derive(Clone, Debug, Default)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ShardSubscriptions {
     map: SlotMap,
-    channels: SortedMap<Vec<u8>, Channel>,
+    channels: BTreeMap<Vec<u8>, Channel>,
     /// The `SUNSUBSCRIBE`s that await a reply, by node and channel.
     #[cfg_attr(feature = "serde", serde(rename = "leaving"))]
-    unsubscribing: SortedSet<(Address, Vec<u8>)>,
+    unsubscribing: BTreeSet<(Address, Vec<u8>)>,
     outputs: VecDeque<SubscriptionOutput>,
 }
 
@@ -122,7 +121,7 @@ impl ShardSubscriptions {
 
     /// Unsubscribes from channels.
     pub fn unsubscribe<C: AsRef<[u8]>>(&mut self, channels: &[C]) {
-        let mut unsubscribing = SortedMap::new();
+        let mut unsubscribing = BTreeMap::new();
         for channel in channels {
             let channel = channel.as_ref();
             if let Some(Channel { node: Some(node), .. }) = self.channels.remove(channel) {
@@ -241,8 +240,8 @@ impl ShardSubscriptions {
 
     /// Subscribes each channel on the node that serves its slot, with one command per node and slot.
     fn reconcile(&mut self) {
-        let mut unsubscribing: SortedMap<(Address, u16), Vec<Vec<u8>>> = SortedMap::new();
-        let mut subscribing: SortedMap<(Address, u16), Vec<Vec<u8>>> = SortedMap::new();
+        let mut unsubscribing: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
+        let mut subscribing: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
         for (name, channel) in &mut self.channels {
             let slot = key_slot(name);
             let node = self.map.node_for_slot(slot).and_then(|node| node.address.clone());

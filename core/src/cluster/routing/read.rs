@@ -1,17 +1,17 @@
 //! Chooses the node of a shard that serves a read.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::added::Added;
 use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
-use crate::collections::SortedMap;
 use crate::random::Random;
 
 /// The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and each
 /// connection to a replica must send `READONLY` once.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ReadPolicy {
     /// Read from the primary. A replica is only used if the shard has no primary with a known address.
@@ -36,14 +36,14 @@ pub enum ReadPolicy {
 
 /// Chooses nodes for reads according to a policy. It is deterministic: the same seed and calls give the same choices.
 #[derive(Clone, Debug, Default)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadRouter {
     policy: ReadPolicy,
     random: Random,
     /// Each shard's round-robin counter. Keyed by the primary's ID or address, so that it survives a new map.
-    turns: SortedMap<String, u32>,
+    turns: BTreeMap<String, u32>,
     /// Smoothed latencies in microseconds, by node ID or address.
-    latencies: SortedMap<String, u64>,
+    latencies: BTreeMap<String, u64>,
     /// The initial value of each round-robin counter.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) first_turn: Added<u32, 4>,
@@ -55,8 +55,8 @@ impl ReadRouter {
         Self {
             policy,
             random: Random::new(seed),
-            turns: SortedMap::new(),
-            latencies: SortedMap::new(),
+            turns: BTreeMap::new(),
+            latencies: BTreeMap::new(),
             first_turn: Added(0),
         }
     }

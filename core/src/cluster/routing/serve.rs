@@ -6,7 +6,7 @@ use crate::cluster::address::Address;
 
 /// The owner of a slot, from one node's point of view.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Owner {
     /// The slot is unassigned.
     Nobody,
@@ -20,7 +20,7 @@ pub enum Owner {
 
 /// A node's state for the slot that a command addresses.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotServing {
     /// The owner of the slot.
     pub owner: Owner,
@@ -33,7 +33,7 @@ pub struct SlotServing {
 
 /// The properties of a command, its connection and the node that determine whether the node serves the command.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Asked {
     /// The number of keys in the command, or in all commands of a transaction.
     pub keys: u32,
@@ -65,7 +65,7 @@ pub struct Asked {
 ///
 /// `Display` formats the error reply as the server does.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Decision {
     /// The node serves the command.

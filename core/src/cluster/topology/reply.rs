@@ -1,6 +1,7 @@
 //! Parses `CLUSTER SLOTS` and `CLUSTER SHARDS`, in RESP2 or RESP3.
 
 use alloc::borrow::Cow;
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -13,7 +14,6 @@ use super::value::Reply;
 use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, Shard, SlotMap};
-use crate::collections::SortedMap;
 use crate::text::number;
 
 impl SlotMap {
@@ -121,7 +121,7 @@ pub(super) type NodeIndices = HashMap<String, u16, FixedState>;
 struct Known {
     nodes: NodeIndices,
     /// Shard indices by the primary's node index.
-    shards: SortedMap<u16, u16>,
+    shards: BTreeMap<u16, u16>,
 }
 
 impl Known {

@@ -12,7 +12,7 @@ use core::{fmt, iter};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, IgnoredAny, IntoDeserializer, Unexpected, Visitor};
 use serde::{Deserialize, Serialize};
 
-use super::json::{Field, Nullable};
+use super::json::{Field, nullable};
 use super::message::{CompareResult, SortOrder, SortTarget, WatchFilter};
 use super::profile::Profile;
 
@@ -152,8 +152,8 @@ impl<'a> Json<'a> {
     /// Decodes a [`field`](Self::field) with the same encoding as in typed messages.
     pub(crate) fn get<T: Field + Default>(self, name: &str) -> Result<T, InvalidMessage> {
         let budget = Cell::new(self.item_budget());
-        let value = Nullable::deserialize(Reader::new(self.field(name), &budget));
-        Ok(value.map_err(|error| error.at(name))?.0)
+        let value = nullable(Reader::new(self.field(name), &budget));
+        Ok(value.map_err(|error| error.at(name))?)
     }
 
     /// Returns the items of a list, or none for any other value.

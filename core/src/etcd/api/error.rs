@@ -9,7 +9,7 @@ use alloc::string::ToString;
 /// A [`Store`](crate::revision::Store) returns only the variants before [`Server`](Self::Server). The others come from
 /// servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// The request has an empty key.
@@ -124,7 +124,7 @@ pub enum Error {
 
 /// How a client should handle an [`Error`], following etcd's Go client (`client/v3`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ErrorClass {
     /// A temporary error: retry after a delay, preferably on another member. The request may have been applied, so one

@@ -25,15 +25,10 @@ pub(crate) trait Field: Sized {
 }
 
 /// Deserializes a field of a message. In human-readable formats, `null` means the default value.
-pub(crate) struct Nullable<T>(pub(crate) T);
-
-impl<'de, T: Field + Default> Deserialize<'de> for Nullable<T> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        if !deserializer.is_human_readable() {
-            return T::read(deserializer).map(Self);
-        }
-        let value: Option<Wrapped<T>> = Deserialize::deserialize(deserializer)?;
-        Ok(Self(value.map(|value| value.0).unwrap_or_default()))
+pub(crate) fn nullable<'de, T: Field + Default, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+    match deserializer.is_human_readable() {
+        true => Option::<T>::read(deserializer).map(Option::unwrap_or_default),
+        false => T::read(deserializer),
     }
 }
 

@@ -15,12 +15,13 @@ macro_rules! messages {
     })+) => {$(
         $(#[$doc])+
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
-        #[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(default), fields_in(json::Nullable))]
+        #[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(default))]
         pub struct $name {
             $(
                 $(#[$field_doc])+
                 $(#[cfg_attr(feature = "serde", serde(rename = $rename))])?
                 $(#[cfg_attr(feature = "serde", serde(alias = $json_name))])?
+                #[cfg_attr(feature = "serde", serde(deserialize_with = "json::nullable"))]
                 pub $field: $type,
             )*
         }

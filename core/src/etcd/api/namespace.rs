@@ -29,7 +29,7 @@ use super::request::{Request, Response};
 /// # Ok::<(), quorate::revision::Error>(())
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Namespace {
     prefix: Vec<u8>,
 }

@@ -94,6 +94,6 @@ type IdMap<T> = hashbrown::HashMap<u64, T, foldhash::fast::FixedState>;
 
 fn sorted(ids: impl Iterator<Item = u64>) -> alloc::vec::Vec<u64> {
     let mut ids = alloc::vec::Vec::from_iter(ids);
-    crate::collections::SharedSort::shared_sort(&mut ids[..]);
+    ids.sort_unstable();
     ids
 }

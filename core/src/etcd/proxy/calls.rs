@@ -1,11 +1,10 @@
 //! Request forwarding. A failed request is retried on the next member if that cannot apply it twice.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 
 use super::Proxy;
 use super::cache::Entry;
-use crate::collections::SortedMap;
 use crate::etcd::api::{
     Ask, Error, ErrorClass, RangeRequest, Reply, Request, RequestOp, Response, SortOrder, SortTarget, StreamId,
     TxnRequest, retry,
@@ -17,9 +16,9 @@ const IDLE_MS: u64 = 60_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
     /// The pending calls on each upstream stream, oldest first.
-    waiting: SortedMap<StreamId, VecDeque<Call>>,
+    waiting: BTreeMap<StreamId, VecDeque<Call>>,
     /// The shared keep-alive stream of each auth token.
-    keep_alive_streams: SortedMap<String, StreamId>,
+    keep_alive_streams: BTreeMap<String, StreamId>,
 }
 
 #[derive(Clone, Debug)]

@@ -1,13 +1,12 @@
 //! A feed is an upstream watch that any number of client watches share. After a failure it resumes on another member.
 //! If it cannot, its clients are notified.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Proxy;
 use super::watchers::WatchKey;
-use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
 
 /// The number of events that a feed keeps for watches that join late.
@@ -17,9 +16,9 @@ const RETRY_MS: u64 = 100;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Feeds {
-    pub(super) all: SortedMap<u64, Feed>,
+    pub(super) all: BTreeMap<u64, Feed>,
     /// The feed IDs of each subject, oldest first.
-    by_subject: SortedMap<Subject, SortedSet<u64>>,
+    by_subject: BTreeMap<Subject, BTreeSet<u64>>,
 }
 
 impl Feeds {
@@ -52,7 +51,7 @@ pub(super) struct Feed {
     subject: Subject,
     stream: StreamId,
     phase: Phase,
-    watchers: SortedSet<WatchKey>,
+    watchers: BTreeSet<WatchKey>,
     /// All events with revisions in `from..next`. For a feed that starts at the current revision, both are 0 until the
     /// member reports that revision.
     pub(super) window: VecDeque<Event>,
@@ -111,7 +110,7 @@ impl Proxy {
     /// Attaches a client's new watch. It starts on a feed that no member has confirmed yet, so that one checks the
     /// client's present permissions. That feed merges with the others once it is confirmed.
     pub(super) fn admit(&mut self, name: WatchKey, subject: &Subject, start: i64) {
-        let newest = self.feeds.by_subject.get(subject).and_then(SortedSet::last).copied();
+        let newest = self.feeds.by_subject.get(subject).and_then(BTreeSet::last).copied();
         let is_shared = |id: &u64| {
             let feed = self.feeds.all.get(id).filter(|feed| feed.created.is_none());
             subject.token.is_empty() && feed.is_some_and(|feed| feed.serves(start, self.header.revision))
@@ -163,7 +162,7 @@ impl Proxy {
             subject: subject.clone(),
             stream: self.open(&subject.token, Some(id)),
             phase: Phase::Down,
-            watchers: SortedSet::new(),
+            watchers: BTreeSet::new(),
             window: VecDeque::new(),
             from: start,
             next: start,

@@ -38,12 +38,11 @@ mod pause;
 pub(super) mod upstream;
 mod watchers;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::api::{Ask, Reply, ResponseHeader, StreamId};
-use crate::collections::{SortedMap, SortedSet};
 
 /// Settings of a [`Proxy`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,12 +102,12 @@ pub struct Proxy {
     header: ResponseHeader,
     /// The highest ID so far. IDs are never reused.
     last_id: u64,
-    upstreams: SortedMap<StreamId, Upstream>,
+    upstreams: BTreeMap<StreamId, Upstream>,
     /// The deadline of each upstream stream.
-    deadlines: SortedSet<(u64, StreamId)>,
+    deadlines: BTreeSet<(u64, StreamId)>,
     calls: calls::Calls,
     feeds: feeds::Feeds,
-    clients: SortedMap<StreamId, watchers::Client>,
+    clients: BTreeMap<StreamId, watchers::Client>,
     /// The clients whose next queued watch may be created.
     ready: Vec<StreamId>,
     cache: cache::Cache,
@@ -134,11 +133,11 @@ impl Proxy {
             member: 0,
             header: ResponseHeader::default(),
             last_id: 0,
-            upstreams: SortedMap::new(),
-            deadlines: SortedSet::new(),
+            upstreams: BTreeMap::new(),
+            deadlines: BTreeSet::new(),
             calls: calls::Calls::default(),
             feeds: feeds::Feeds::default(),
-            clients: SortedMap::new(),
+            clients: BTreeMap::new(),
             ready: Vec::new(),
             cache: cache::Cache::default(),
             outputs: VecDeque::new(),

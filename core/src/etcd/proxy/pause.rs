@@ -1,10 +1,11 @@
 //! Flow control. A shared feed cannot wait for one client, so the watches of a client that stays paused leave their
 //! feeds. They catch up from a member when it resumes.
 
+use alloc::collections::BTreeMap;
+
 use super::Proxy;
 use super::feeds::Subject;
 use super::watchers::WatchKey;
-use crate::collections::SortedMap;
 use crate::etcd::api::{Event, ResponseHeader, StreamId};
 
 /// The bytes of events that a paused client still gets. Most pauses last one round trip, and should not cost a new
@@ -16,7 +17,7 @@ pub(super) struct Pause {
     /// The bytes of events sent since the pause began.
     sent: usize,
     /// The watches that have left their feeds, by ID, each with its feed's subject and first header.
-    detached: SortedMap<i64, (Subject, ResponseHeader)>,
+    detached: BTreeMap<i64, (Subject, ResponseHeader)>,
 }
 
 impl Pause {

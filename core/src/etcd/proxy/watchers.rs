@@ -1,12 +1,12 @@
 //! Client watches. Each is a cursor into a feed, with its own ID, filters and start revision.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Proxy;
 use super::feeds::Subject;
 use super::pause::Pause;
 use crate::added::Added;
-use crate::collections::SortedMap;
 use crate::etcd::api::{
     Event, EventType, Reply, ResponseHeader, StreamId, WatchCreateRequest, WatchFilter, WatchResponse,
 };
@@ -17,7 +17,7 @@ pub(super) type WatchKey = (StreamId, i64);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Client {
-    watchers: SortedMap<i64, Watcher>,
+    watchers: BTreeMap<i64, Watcher>,
     next_id: i64,
     /// Watches that wait for the previous one to be confirmed: clients match confirmations to requests by order.
     queue: alloc::collections::VecDeque<(Subject, WatchCreateRequest)>,

@@ -13,7 +13,7 @@ use crate::etcd::api::{Request, Response, WatchResponse};
 
 /// Any client recipe, with the driver methods that all recipes share.
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "each variant is named after its type")]
 #[non_exhaustive]
 pub enum Client {

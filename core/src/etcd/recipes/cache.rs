@@ -9,7 +9,7 @@ use crate::etcd::store::{Config, Output as News, Store};
 
 /// Settings of a [`WatchCache`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct CacheConfig {
     /// The key range to cache, and the settings of its watch.
     pub tracker: TrackerConfig,
@@ -37,7 +37,7 @@ const MAX_IDLE_MS: u64 = 1_000;
 /// idle second, or sooner if [`TrackerConfig::progress_ms`] is lower, so reads are only about that stale even while its
 /// keys do not change.
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WatchCache {
     window: i64,
     tracker: WatchTracker,
@@ -51,7 +51,7 @@ const REFRESH_POLL_MS: u64 = 100;
 
 /// The state of a request to catch up with etcd's current revision.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Refresh {
     caller: Caller,
     /// The revision to reach, and the time of the next progress request.

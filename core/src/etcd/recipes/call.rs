@@ -5,7 +5,7 @@ use crate::etcd::api::{Error, ErrorClass, Request, Response};
 
 /// A request for the driver to send to etcd.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Call {
     /// The call ID, to pass to `answer` with the result.
     pub id: u64,
@@ -15,7 +15,7 @@ pub struct Call {
 
 /// The reason that a call has no successful response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum CallFailure {
     /// The connection failed or timed out, so the request may or may not have been applied. It is retried after a
     /// delay.
@@ -32,7 +32,7 @@ const MAX_BACKOFF_MS: u64 = 2_000;
 
 /// A machine's pending request and its retry timer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Caller {
     /// The ID of the last call. IDs advance by 2, so that two callers in one machine can use the odd and the even IDs.
     #[cfg_attr(feature = "serde", serde(rename = "last"))]

@@ -17,7 +17,7 @@ use crate::etcd::api::{
 
 /// A candidate in a named leader election. It is driven like a [`Mutex`](super::Mutex).
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Election {
     name: Vec<u8>,
     #[cfg_attr(feature = "serde", serde(rename = "place"))]
@@ -206,7 +206,7 @@ impl Election {
 
 /// A client that follows the leader of an election without being a candidate.
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Observer {
     prefix: Vec<u8>,
     leader: Option<KeyValue>,

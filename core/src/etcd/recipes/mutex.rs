@@ -33,7 +33,7 @@ use crate::etcd::api::{Compare, Request, Response, WatchResponse};
 /// Several locks can share a lease. Create each with the lease ID once the session has emitted [`Output::Started`], and
 /// call [`session_ended`](Self::session_ended) on each when the session ends.
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Mutex {
     #[cfg_attr(feature = "serde", serde(rename = "place"))]
     pub(super) entry: QueueEntry,
@@ -164,7 +164,7 @@ impl Mutex {
 /// The fencing check for a lock-protected resource outside etcd. It remembers the highest token, and rejects lower
 /// ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Fence {
     greatest: i64,
 }

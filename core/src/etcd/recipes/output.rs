@@ -10,7 +10,7 @@ use crate::etcd::api::{Error, Event, KeyValue, WatchCreateRequest};
 /// An action or an event from a client recipe. The first four variants are IO for the driver, and are common to all
 /// recipes. The others are events of specific recipes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// Send a request to etcd, and pass its result to `answer`.
@@ -113,7 +113,7 @@ pub enum Output {
 
 /// The reason that a session ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum EndReason {
     /// The application closed the session.
@@ -126,7 +126,7 @@ pub enum EndReason {
 
 /// The reason that a watch tracker lists all its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RelistReason {
     /// The tracker is starting.
@@ -142,7 +142,7 @@ pub enum RelistReason {
 
 /// The reason that a client recipe failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Failure {
     /// The session's lease has expired, and the client lost its lock or its position in the queue. The text is that of

@@ -25,7 +25,7 @@ const FIRST_CALL_ID: u64 = 1 << 48;
 
 /// An output of a queue entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Step {
     Call(Call),
     Watch(WatchCreateRequest),
@@ -41,14 +41,14 @@ pub(super) enum Step {
 
 /// Whether the request that creates the key also reads the head of the queue. Locks do this; elections do not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum ReadHead {
     Yes,
     No,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
     /// Not in the queue.
     Out,
@@ -75,7 +75,7 @@ enum Phase {
 
 /// The action to take once the request in flight completes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Next {
     #[default]
     Nothing,
@@ -94,7 +94,7 @@ pub(super) enum ValueUpdate {
 }
 
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename = "Place"))]
 pub(super) struct QueueEntry {
     prefix: Vec<u8>,

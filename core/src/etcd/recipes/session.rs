@@ -10,7 +10,7 @@ use crate::etcd::api::{Error, LeaseGrantRequest, LeaseKeepAliveRequest, LeaseRev
 
 /// Settings of a [`Session`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct SessionConfig {
     /// The lease TTL in seconds. Default 60.
     pub ttl_s: i64,
@@ -33,7 +33,7 @@ impl Default for SessionConfig {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
     New,
     Granting,
@@ -46,7 +46,7 @@ enum Phase {
 /// A lease that is kept alive, with three keep-alives per TTL. It emits [`Output::Started`] when it has the lease, and
 /// finishes with [`Output::Ended`], or with [`Output::Failed`] if the server rejects it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Session {
     config: SessionConfig,
     phase: Phase,

@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(
     feature = "serde",
-    derive(serde::Serialize, crate::de::Deserialize),
+    derive(serde::Serialize, serde::Deserialize),
     serde(rename_all = "snake_case")
 )]
 pub enum WhenBehind {
@@ -20,7 +20,7 @@ pub enum WhenBehind {
 
 /// Settings of a [`Snowflake`]. All generators of one kind of ID must use the same epoch and bit widths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 #[non_exhaustive]
 pub struct SnowflakeConfig {
     /// The Unix time in milliseconds from which timestamps count. Default the start of 2020.
@@ -99,7 +99,7 @@ impl IdError {
 /// # Ok::<(), IdError>(())
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Snowflake {
     pub(super) config: SnowflakeConfig,
     pub(super) worker: u32,

@@ -1,13 +1,12 @@
 //! Software transactional memory (STM): optimistic transactions that are retried on conflict (`concurrency/stm.go`).
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
 use super::output::Output;
 use super::stm_ranges::{Ranges, unchanged, within};
 use crate::added::Added;
-use crate::collections::SortedMap;
 use crate::etcd::api::range::{contains, start_key};
 use crate::etcd::api::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, Error, ErrorClass, KeyValue, PutRequest, RangeRequest,
@@ -16,7 +15,7 @@ use crate::etcd::api::{
 
 /// The isolation level of an STM transaction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Isolation {
     /// All reads see one revision. The commit conflicts if any key read or written has changed since.
@@ -32,7 +31,7 @@ pub enum Isolation {
 
 /// The result of a read in an STM transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Read {
     /// The key's value; `None` if the key does not exist.
     Value(Option<Vec<u8>>),
@@ -68,19 +67,19 @@ pub enum Read {
 /// assert_eq!(store.revision(), 2);
 /// ```
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stm {
     isolation: Isolation,
-    reads: SortedMap<Vec<u8>, Option<KeyValue>>,
+    reads: BTreeMap<Vec<u8>, Option<KeyValue>>,
     /// The values that a failed commit prefetched for the next attempt.
     #[cfg_attr(feature = "serde", serde(rename = "fetched"))]
-    prefetched: SortedMap<Vec<u8>, Option<KeyValue>>,
+    prefetched: BTreeMap<Vec<u8>, Option<KeyValue>>,
     #[cfg_attr(feature = "serde", serde(rename = "fetched_at"))]
     prefetched_at: i64,
     /// The revision of the first read; 0 before it.
     revision: i64,
     /// The buffered writes: a value with its lease, or `None` for a deletion.
-    writes: SortedMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
+    writes: BTreeMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
     /// The key being fetched.
     #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     pending_key: Option<Vec<u8>>,
@@ -96,11 +95,11 @@ impl Stm {
     pub fn new(isolation: Isolation) -> Self {
         Self {
             isolation,
-            reads: SortedMap::new(),
-            prefetched: SortedMap::new(),
+            reads: BTreeMap::new(),
+            prefetched: BTreeMap::new(),
             prefetched_at: 0,
             revision: 0,
-            writes: SortedMap::new(),
+            writes: BTreeMap::new(),
             pending_key: None,
             committing: false,
             caller: Caller::default(),
@@ -151,7 +150,7 @@ impl Stm {
             return None;
         }
         let read = within(&self.reads, key, range_end).filter(|(key, _)| !self.ranges.is_deleted(key));
-        let mut found: SortedMap<_, _> = read.map(|(key, kv)| (key, kv.as_ref().map(|kv| &*kv.value))).collect();
+        let mut found: BTreeMap<_, _> = read.map(|(key, kv)| (key, kv.as_ref().map(|kv| &*kv.value))).collect();
         found.extend(
             within(&self.writes, key, range_end).map(|(key, put)| (key, put.as_ref().map(|(value, _)| &**value))),
         );

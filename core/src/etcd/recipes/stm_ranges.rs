@@ -1,8 +1,8 @@
 //! The ranges that a transaction has read and deleted.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use crate::collections::SortedMap;
 use crate::etcd::api::range::{End, contains};
 use crate::etcd::api::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, RequestOp};
 
@@ -10,7 +10,7 @@ use crate::etcd::api::{Compare, CompareResult, CompareTarget, DeleteRangeRequest
 pub(super) type Range = (Vec<u8>, Vec<u8>);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Ranges {
     /// The ranges read, each with the revision that it was read at.
     pub(super) read: Vec<(Range, i64)>,
@@ -29,7 +29,7 @@ impl Ranges {
     }
 
     /// Returns the delete operations, split around keys written later: etcd rejects a put inside a deleted range.
-    pub(super) fn deletions<T>(&self, writes: &SortedMap<Vec<u8>, T>) -> impl Iterator<Item = RequestOp> {
+    pub(super) fn deletions<T>(&self, writes: &BTreeMap<Vec<u8>, T>) -> impl Iterator<Item = RequestOp> {
         let mut pieces = Vec::new();
         for (key, range_end) in &self.deleted {
             let mut from = key.clone();
@@ -68,7 +68,7 @@ pub(super) fn unchanged((key, range_end): &Range, revision: i64) -> Compare {
 }
 
 pub(super) fn within<'a, T>(
-    map: &'a SortedMap<Vec<u8>, T>,
+    map: &'a BTreeMap<Vec<u8>, T>,
     key: &[u8],
     range_end: &[u8],
 ) -> impl Iterator<Item = (&'a Vec<u8>, &'a T)> {

@@ -3,14 +3,13 @@
 //! It tracks the next revision that it needs, and advances only after it has emitted a complete revision. If the server
 //! has compacted that revision, it lists the keys and reports the diff. It never skips changes silently.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output, RelistReason};
 use crate::added::Added;
-use crate::collections::{SharedSort, SortedMap};
 use crate::etcd::api::range::start_key;
 use crate::etcd::api::{
     Error, ErrorClass, Event, EventType, KeyValue, RangeRequest, RangeResponse, Request, Response, ResponseHeader,
@@ -19,7 +18,7 @@ use crate::etcd::api::{
 
 /// Settings of a [`WatchTracker`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct TrackerConfig {
     /// The key to watch, or the start of the range. A range with an empty start begins at the first key.
     pub key: Vec<u8>,
@@ -48,7 +47,7 @@ impl Default for TrackerConfig {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
     Listing,
     /// Waiting for the server to confirm the watch.
@@ -65,7 +64,7 @@ enum Phase {
 /// A watch that resumes after reconnects without missing or repeating events. It remembers each key's mod revision, so
 /// that it can report a diff after a compaction.
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WatchTracker {
     config: TrackerConfig,
     phase: Phase,
@@ -73,7 +72,7 @@ pub struct WatchTracker {
     next: i64,
     cluster: u64,
     /// The mod revision of each key.
-    known: SortedMap<Arc<[u8]>, i64>,
+    known: BTreeMap<Arc<[u8]>, i64>,
     /// The events of a fragmented response that is still incomplete.
     fragments: Vec<Event>,
     #[cfg_attr(feature = "serde", serde(rename = "heard"))]
@@ -122,7 +121,7 @@ impl WatchTracker {
             phase: Phase::Listing,
             next: 0,
             cluster: 0,
-            known: SortedMap::new(),
+            known: BTreeMap::new(),
             fragments: Vec::new(),
             last_activity: 0,
             as_of: 0,
@@ -264,7 +263,7 @@ impl WatchTracker {
                 events.push(event(EventType::Put, kv));
             }
         }
-        events.shared_sort_by_key(|event| event.kv.mod_revision);
+        events.sort_by_key(|event| event.kv.mod_revision);
         let deleted = removed.into_keys().map(|key| KeyValue {
             key,
             mod_revision: revision,

@@ -9,7 +9,7 @@ const MAX_BACKOFF_MS: u64 = 5_000;
 
 /// The timer after which a client that waits on a watch reads the state again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename = "Silence"))]
 pub(super) struct Watchdog {
     #[cfg_attr(feature = "serde", serde(rename = "patience_ms"))]

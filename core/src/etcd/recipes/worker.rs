@@ -4,7 +4,7 @@
 //! timestamp that the holder may use in an ID. It is written before any such ID is generated, and only while the number
 //! is held. The next holder starts after that timestamp, so IDs are unique despite clock skew and pauses.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::format;
 use alloc::vec::Vec;
 
@@ -12,7 +12,6 @@ use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output};
 use super::session::{Session, SessionConfig};
 use super::snowflake::{IdError, Snowflake, SnowflakeConfig, max_value};
-use crate::collections::SortedSet;
 use crate::etcd::api::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, Request, RequestOp,
     Response, ResponseOp, TxnRequest, TxnResponse, prefix_end,
@@ -22,7 +21,7 @@ use crate::etcd::api::{
 const ROUND_TRIP_MS: u64 = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
     Idle,
     /// Waiting for the lease, or for the list of taken numbers.
@@ -55,7 +54,7 @@ enum Phase {
 /// # Ok::<(), quorate::revision::client::IdError>(())
 /// ```
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Worker {
     name: Vec<u8>,
     phase: Phase,
@@ -271,7 +270,7 @@ impl Worker {
     }
 
     fn choose(&mut self, taken: &[KeyValue], now: u64) {
-        let taken: SortedSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
+        let taken: BTreeSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
         let mut numbers = 0..=max_value(self.ids.config.worker_bits) as u32;
         let Some(number) = numbers.find(|number| !taken.contains(&*self.key("number", number))) else {
             return self.leave(Output::Failed(Failure::NoNumber), now);

@@ -1,7 +1,7 @@
 //! One client connection. It translates between HTTP or gRPC and [`Ask`] and [`Reply`] messages.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 #[cfg(feature = "grpc")]
 use super::grpc::Call;
 use super::service::{Service, Step};
-use crate::collections::SortedMap;
 use crate::etcd::api::document::UnknownNames;
 use crate::etcd::api::{Ask, Error, Profile, Reply, Request, Response, WatchResponse};
 use crate::etcd::recipes::Output;
@@ -66,7 +65,7 @@ struct Exchange {
     /// Whether a chunked response has started.
     is_streaming: bool,
     /// The calls that await a reply, by stream.
-    calls: SortedMap<u32, Pending>,
+    calls: BTreeMap<u32, Pending>,
     watch: Option<u32>,
     is_paused: bool,
     service: Option<Box<Service>>,

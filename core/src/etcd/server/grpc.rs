@@ -10,10 +10,10 @@ use crate::etcd::api::document::Json;
 use crate::etcd::api::{Ask, Error, Event, InvalidMessage, Profile, Response, ResponseHeader, WatchResponse};
 use crate::etcd::store::snapshot;
 use crate::etcd::wire::grpc::frame::{self, Frame, FrameDecoder, Splitter};
-use crate::etcd::wire::grpc::messages::{self, Convert, HashRevision, WatchAction, WatchRequest};
+use crate::etcd::wire::grpc::messages::{self, Convert, HashKvRevisionResponse, WatchAction, WatchRequest};
 use crate::etcd::wire::grpc::methods::{self, JSON_METHODS, JsonMethod, RequestDecoder};
 use crate::etcd::wire::grpc::transcoding::{SnapshotResponse, Transcode};
-use crate::etcd::wire::grpc::{empty_end, encoding, gzip, schema};
+use crate::etcd::wire::grpc::{empty_end, encoding, gzip};
 use crate::etcd::wire::limits::{self, MAX_MESSAGE, MAX_TEXT};
 use crate::etcd::wire::status::ErrorStatus;
 use crate::etcd::wire::text::{Envelope, Served, hash_revision};
@@ -263,12 +263,14 @@ fn encode_in_pieces(response: &WatchResponse) -> Vec<u8> {
     data
 }
 
-/// Encodes the hash with its revision. In protobuf, concatenated messages merge.
+/// Encodes the hash with its revision.
 fn encode_hash(response: &crate::etcd::api::HashKvResponse, hash_revision: i64) -> Vec<u8> {
-    let mut message = Vec::new();
-    schema::append(&Convert::<messages::HashKvResponse>::to_proto(response), &mut message);
-    schema::append(&HashRevision { hash_revision }, &mut message);
-    [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat()
+    encoding::encode(&HashKvRevisionResponse {
+        header: response.header.to_proto(),
+        hash: response.hash,
+        compact_revision: response.compact_revision,
+        hash_revision,
+    })
 }
 
 /// Encodes the messages of a gateway's response. That of a stream has one on each line.

@@ -1,12 +1,12 @@
 //! The gateway as one machine that handles connections and bytes.
 
 use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::front::{Front, FrontOutput};
 use super::standalone::Standalone;
-use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::{Ask, Profile};
 use crate::etcd::proxy::Proxy;
 use crate::etcd::proxy::upstream::Upstream;
@@ -23,9 +23,9 @@ use crate::etcd::wire::status::ErrorStatus;
 #[derive(Clone, Debug)]
 pub struct Gateway {
     backend: Backend,
-    fronts: SortedMap<LinkId, Front>,
+    fronts: BTreeMap<LinkId, Front>,
     /// The next tick of each front that has a timer.
-    timers: SortedSet<(u64, LinkId)>,
+    timers: BTreeSet<(u64, LinkId)>,
     sockets: Sockets,
 }
 
@@ -51,8 +51,8 @@ impl Gateway {
     fn with_backend(backend: Backend) -> Self {
         Self {
             backend,
-            fronts: SortedMap::new(),
-            timers: SortedSet::new(),
+            fronts: BTreeMap::new(),
+            timers: BTreeSet::new(),
             sockets: Sockets::default(),
         }
     }

@@ -1,10 +1,10 @@
 //! Role-based access control (`server/auth`): users have roles, and roles have permissions on key ranges.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::machine::Store;
-use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::etcd::api::range::End;
 use crate::etcd::api::{Request, RequestOp, TxnRequest, WatchCreateRequest};
 
@@ -26,7 +26,7 @@ pub enum PermissionType {
 
 /// An error from a permission check, or from a change to users or roles. The texts are etcd's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum AuthError {
     /// None of the user's roles permits the request.
@@ -105,18 +105,18 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 /// # Ok::<(), AuthError>(())
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Auth {
-    pub(crate) users: SortedMap<String, SortedSet<String>>,
-    pub(crate) roles: SortedMap<String, SortedMap<Span, PermissionType>>,
+    pub(crate) users: BTreeMap<String, BTreeSet<String>>,
+    pub(crate) roles: BTreeMap<String, BTreeMap<Span, PermissionType>>,
 }
 
 impl Auth {
     /// Creates an instance with no users and the role `root`, which has every permission.
     pub fn new() -> Self {
         Self {
-            users: SortedMap::new(),
-            roles: SortedMap::from_iter([(ROOT.into(), SortedMap::new())]),
+            users: BTreeMap::new(),
+            roles: BTreeMap::from_iter([(ROOT.into(), BTreeMap::new())]),
         }
     }
 
@@ -128,7 +128,7 @@ impl Auth {
         match self.users.contains_key(user) {
             true => Err(AuthError::UserExists),
             false => {
-                self.users.insert(user.into(), SortedSet::new());
+                self.users.insert(user.into(), BTreeSet::new());
                 Ok(())
             }
         }
@@ -150,7 +150,7 @@ impl Auth {
         match self.roles.contains_key(role) {
             true => Err(AuthError::RoleExists),
             false => {
-                self.roles.insert(role.into(), SortedMap::new());
+                self.roles.insert(role.into(), BTreeMap::new());
                 Ok(())
             }
         }
@@ -331,7 +331,7 @@ impl Allowed {
 }
 
 fn merged(mut spans: Vec<Span>) -> Vec<Span> {
-    spans.shared_sort();
+    spans.sort();
     let mut merged: Vec<Span> = Vec::new();
     for (from, end) in spans {
         match merged.last_mut() {

@@ -4,7 +4,7 @@ use crate::etcd::api::Profile;
 
 /// Settings of a [`Store`](crate::revision::Store).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
     /// The etcd version whose behaviour the store follows. Default [`Profile::Latest`].
     pub profile: Profile,

@@ -3,10 +3,10 @@
 //! An expired lease is revoked by an ordinary command, so the members of a group agree without synchronized clocks.
 //! Only the primary checks its clock and proposes the revocation. A standalone store is its own primary.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::keys::slab::Slot;
-use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::Error;
 
 /// The maximum TTL in seconds. In nanoseconds it must still fit 64 bits.
@@ -23,7 +23,7 @@ const CHECKPOINT_EVERY: u64 = 300_000;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lease {
     pub(super) ttl: i64,
-    pub(super) keys: SortedSet<Slot>,
+    pub(super) keys: BTreeSet<Slot>,
     /// The expiry time on the primary's clock or, once `proposed`, the time to report the expiry again.
     due: u64,
     proposed: bool,
@@ -35,8 +35,8 @@ pub(crate) struct Lease {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Leases {
-    all: SortedMap<i64, Lease>,
-    due: SortedSet<(u64, i64)>,
+    all: BTreeMap<i64, Lease>,
+    due: BTreeSet<(u64, i64)>,
     /// Whether this store tracks expiry.
     primary: bool,
     /// Whether `primary` was set explicitly rather than inferred.
@@ -46,7 +46,7 @@ pub(crate) struct Leases {
     /// The last generated lease ID.
     pub(super) last_generated_id: i64,
     /// The checkpoints still to be proposed, by lease ID. The next batch is due at `checkpoints_at`.
-    checkpoints: SortedMap<i64, i64>,
+    checkpoints: BTreeMap<i64, i64>,
     checkpoints_at: u64,
 }
 

@@ -1,6 +1,6 @@
 //! The store. Requests are methods, and [`Store::poll`] returns watch responses.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -12,7 +12,6 @@ use super::lease::Leases;
 use super::output::{Output, Outputs};
 use super::txn::{self, Check};
 use super::watch::set::Watches;
-use crate::collections::{SharedSort, SortedSet};
 use crate::etcd::api::range::End;
 use crate::etcd::api::{
     CompactionRequest, CompactionResponse, DeleteRangeRequest, DeleteRangeResponse, Error, HashKvResponse, KeyValue,
@@ -44,7 +43,7 @@ pub struct Store {
     /// The last revision whose events were sent to the synced watches.
     pub(super) notified: i64,
     /// The streams with a pending progress request.
-    pub(super) progress: SortedSet<StreamId>,
+    pub(super) progress: BTreeSet<StreamId>,
     pub(super) outputs: Outputs,
     pub(super) now: u64,
     /// The hashes computed during compaction, by revision. As in etcd, a restart loses them.
@@ -66,7 +65,7 @@ impl Store {
             leases: Leases::default(),
             watches: Watches::default(),
             notified: 1,
-            progress: SortedSet::new(),
+            progress: BTreeSet::new(),
             outputs: Outputs::default(),
             now: 0,
             hashes: VecDeque::new(),
@@ -381,7 +380,7 @@ impl Store {
     /// Sorts the keys of a lease.
     fn sorted_keys<'a>(&self, keys: impl IntoIterator<Item = &'a Slot>) -> Vec<Slot> {
         let mut keys: Vec<Slot> = keys.into_iter().copied().collect();
-        keys.shared_sort_by(|a, b| self.keys.get(*a).bytes.cmp(&self.keys.get(*b).bytes));
+        keys.sort_by(|a, b| self.keys.get(*a).bytes.cmp(&self.keys.get(*b).bytes));
         keys
     }
 

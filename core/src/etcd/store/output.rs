@@ -1,13 +1,12 @@
 //! The outputs of a store.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 
-use crate::collections::SortedMap;
 use crate::etcd::api::{StreamId, WatchResponse};
 
 /// An action that a [`Store`](crate::revision::Store) asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// Send a response on a watch stream.
@@ -32,7 +31,7 @@ pub(super) struct Outputs {
     /// The number of outputs that have left the queue, which makes positions in it stable.
     removed: u64,
     /// For each closed stream, the position before which its outputs are discarded. Its ID may be in use again.
-    closed: SortedMap<StreamId, u64>,
+    closed: BTreeMap<StreamId, u64>,
 }
 
 impl Outputs {

@@ -7,7 +7,6 @@ use super::keys::history::{BATCH, Version};
 use super::keys::slab::Slot;
 use super::machine::Store;
 use super::txn;
-use crate::collections::SharedSort;
 use crate::etcd::api::range::End;
 use crate::etcd::api::{Error, KeyValue, RangeRequest, RangeResponse, SortOrder, SortTarget};
 
@@ -149,8 +148,8 @@ impl Store {
             }
         };
         match order {
-            SortOrder::Descend => versions.shared_sort_by(|a, b| ascending(b, a)),
-            _ => versions.shared_sort_by(ascending),
+            SortOrder::Descend => versions.sort_by(|a, b| ascending(b, a)),
+            _ => versions.sort_by(ascending),
         }
     }
 }

@@ -9,7 +9,7 @@ use super::machine::Store;
 use crate::etcd::api::LeaseGrantRequest;
 #[cfg(feature = "serde")]
 use crate::etcd::api::json::Wrapped;
-use crate::fnv::StateHasher;
+use crate::hash::StateHasher;
 
 /// The header of a snapshot: its kind and format version.
 const HEADER: &[u8] = b"quorate revision 1\n";

@@ -1,12 +1,11 @@
 //! Validation of a transaction before any of it is applied (`api/v3rpc/key.go`, `etcdserver/txn/txn.go`).
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::config::Config;
 use super::keys::slab::Slot;
 use super::machine::Store;
-use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::{
     Compare, CompareResult, CompareTarget, Error, Profile, PutRequest, RangeRequest, RequestOp, SortOrder, SortTarget,
     TxnRequest,
@@ -69,9 +68,9 @@ pub(crate) fn check_put(request: &PutRequest) -> Result<(), Error> {
 struct Writes<'a> {
     /// Most transactions have a put, and a small B-tree is a single allocation.
     puts: BTreeSet<&'a [u8]>,
-    deleted: SortedSet<&'a [u8]>,
+    deleted: BTreeSet<&'a [u8]>,
     /// The deleted ranges, from start to end. They neither overlap nor touch.
-    ranges: SortedMap<&'a [u8], &'a [u8]>,
+    ranges: BTreeMap<&'a [u8], &'a [u8]>,
 }
 
 impl<'a> Writes<'a> {

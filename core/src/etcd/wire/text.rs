@@ -62,11 +62,10 @@ pub(crate) fn read_request(path: &str, body: &[u8], unknown: UnknownNames) -> Re
 
 /// Parses a client's message on a watch stream.
 pub(crate) fn read_watch(body: &[u8], unknown: UnknownNames) -> Result<Ask, InvalidMessage> {
-    #[derive(Default, crate::de::Deserialize)]
+    #[derive(Default, Deserialize)]
     #[serde(default)]
-    #[fields_in(json::Nullable)]
     struct Cancel {
-        #[serde(alias = "watchId")]
+        #[serde(alias = "watchId", deserialize_with = "json::nullable")]
         watch_id: i64,
     }
     #[derive(Default, Deserialize)]

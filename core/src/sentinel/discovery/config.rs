@@ -7,7 +7,7 @@ use super::super::{Address, Millis};
 
 /// Settings of a [`Discovery`](super::Discovery).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
     /// The master name under which the sentinels monitor the primary.
     pub name: String,
@@ -57,7 +57,7 @@ pub struct Config {
 
 /// The policy for reading from replicas that have lost their link to the primary, and so may have stale data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Stale {
     /// Use a stale replica only if no other permitted server is available, as happens during a failover.
     #[default]

@@ -7,7 +7,7 @@ use super::RequestId;
 
 /// The reason why a discovery request found no server.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Failure {
     /// No sentinel could be reached or answered in time. Either the network or all sentinels are down.
@@ -88,7 +88,7 @@ impl Failure {
 
 /// The reason why a discovery rejected an input. Its state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// A setting is invalid or out of range.

@@ -13,7 +13,7 @@ pub const CHANNELS: [&str; 1] = ["+switch-master"];
 
 /// The subscriptions and their reconnect schedule.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Listening {
     listeners: Vec<Listener>,
     /// The earliest time of the next connection attempt.
@@ -23,7 +23,7 @@ pub(super) struct Listening {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Listener {
     link: LinkId,
     sentinel: Address,

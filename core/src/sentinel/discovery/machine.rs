@@ -1,6 +1,6 @@
 //! The [`Discovery`] state machine: requests, server probes, and the connections handed to the caller.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
@@ -15,18 +15,17 @@ use super::round::{Round, Rounds};
 use super::selection::{self, Candidate, ReadPreference, RoundRobin};
 use crate::added::Added;
 use crate::cluster::Redirect;
-use crate::collections::SortedMap;
 use crate::random::Random;
 use crate::resp::{Bytes, Value};
 
 /// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Discovery {
     pub(super) config: Config,
     pub(super) random: Random,
     pub(super) now: Millis,
-    pub(super) links: SortedMap<LinkId, Link>,
+    pub(super) links: BTreeMap<LinkId, Link>,
     next_link: LinkId,
     pub(super) requests: Vec<Request>,
     next_request: RequestId,
@@ -55,7 +54,7 @@ pub struct Discovery {
 
 /// The current use of a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Link {
     /// The current round's queries to a sentinel.
     Ask,
@@ -73,7 +72,7 @@ pub(super) enum Link {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Request {
     id: RequestId,
     pub(super) preference: ReadPreference,
@@ -94,7 +93,7 @@ impl Request {
 
 /// An attempt to connect to a candidate server and verify its role.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Probe {
     link: LinkId,
     candidate: Candidate,
@@ -106,7 +105,7 @@ struct Probe {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Sent {
     Nothing,
     Role,
@@ -123,7 +122,7 @@ impl Discovery {
         Ok(Self {
             random: Random::new(config.seed),
             now: 0,
-            links: SortedMap::new(),
+            links: BTreeMap::new(),
             next_link: 1,
             requests: Vec::new(),
             next_request: 1,

@@ -13,7 +13,7 @@ pub type RequestId = u64;
 
 /// The role of a server, as reported by a sentinel and confirmed by the server itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum NodeRole {
     /// The primary, which accepts writes.
     Primary,
@@ -33,7 +33,7 @@ impl NodeRole {
 
 /// The purpose of a connection, which determines the handshake that the driver must perform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Purpose {
     /// A connection to a sentinel, for queries.
     Ask,
@@ -46,7 +46,7 @@ pub enum Purpose {
 
 /// The reason why a connection that was handed to the caller must be closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum InvalidReason {
     /// Another server has become the primary.
     PrimaryMoved,
@@ -61,7 +61,7 @@ pub enum InvalidReason {
 
 /// An action for the caller to carry out, or a notification for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// A request to open a connection. Report the result with [`Discovery::connected`](super::Discovery::connected) or
@@ -125,7 +125,7 @@ pub enum Output {
 
 /// A diagnostic that explains one step of discovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
@@ -157,7 +157,7 @@ pub enum Trace {
 
 /// The reason why a sentinel was skipped.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Skipped {
     /// The sentinel could not be reached, or did not reply in time.
     Silent,

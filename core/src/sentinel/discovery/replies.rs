@@ -31,7 +31,7 @@ pub(super) fn address(reply: &Value) -> AddressReply {
 
 /// An entry in the reply to `SENTINEL SENTINELS` or `SENTINEL REPLICAS`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {
     pub(super) address: Address,
     /// Whether the flags include `s_down`, `o_down` or `disconnected`, or a replica has never synchronized.

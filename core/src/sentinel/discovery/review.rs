@@ -8,7 +8,7 @@ use super::{InvalidReason, NodeRole, ReadPreference, Stale};
 const MAX_DOUBLINGS: u32 = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Review {
     /// While the primary is down, a reader returns to its stale replica after each review. So they are rare.
     due_at: Millis,

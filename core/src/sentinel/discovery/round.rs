@@ -19,7 +19,7 @@ const MAX_UNCONFIRMED_SENTINELS: usize = 4;
 
 /// The known sentinels and the schedule of rounds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Rounds {
     /// The sentinels in query order. The last one to answer comes first.
     pub(super) sentinels: Vec<Address>,
@@ -34,7 +34,7 @@ pub(super) struct Rounds {
 
 /// Tracks whether the sentinels' answers led to usable servers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Trust {
     /// Whether the servers reported by the first sentinel are still being probed.
     is_answer_untested: bool,
@@ -48,7 +48,7 @@ pub(super) struct Trust {
 
 /// A round in progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Round {
     /// The sentinels left to query, the current one first.
     order: VecDeque<Address>,
@@ -72,7 +72,7 @@ pub(super) struct Round {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Query {
     Address,
     Sentinels,

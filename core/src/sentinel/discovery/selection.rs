@@ -6,11 +6,10 @@ use super::super::Address;
 use super::NodeRole;
 use super::config::{Config, Stale};
 use super::replies::Instance;
-use crate::collections::SharedSort;
 
 /// The kind of server that a request asks for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReadPreference {
     /// Only the primary.
     #[default]
@@ -31,7 +30,7 @@ impl ReadPreference {
 
 /// A server that may be tried.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Candidate {
     pub(super) address: Address,
     pub(super) role: NodeRole,
@@ -61,7 +60,7 @@ impl RoundRobin {
                 None => self.0.push((candidate.address.clone(), weight)),
             }
         }
-        candidates.shared_sort_by_key(|candidate| core::cmp::Reverse(self.credit(&candidate.address)));
+        candidates.sort_by_key(|candidate| core::cmp::Reverse(self.credit(&candidate.address)));
         if let Some(first) = candidates.first()
             && let Some((_, credit)) = self.0.iter_mut().find(|(address, _)| address.same(&first.address))
         {

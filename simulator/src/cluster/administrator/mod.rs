@@ -3,12 +3,11 @@
 pub(crate) mod commands;
 mod detour;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use quorate::cluster::operation::{Config, Goal, Operation, Output};
-use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, RequestDecoder};
 
 use super::action::Order;
@@ -47,9 +46,9 @@ pub(crate) struct Administrator {
     orders: VecDeque<Order>,
     goal: Option<Goal>,
     operation: Option<Operation>,
-    connections: SortedMap<u64, Connection>,
+    connections: BTreeMap<u64, Connection>,
     tells_old_owner_first: bool,
-    detours: SortedMap<u64, Detour>,
+    detours: BTreeMap<u64, Detour>,
     connection_ids: ConnectionIds,
     status: Option<String>,
     fix_at: Time,
@@ -64,9 +63,9 @@ impl Administrator {
             orders: VecDeque::new(),
             goal: None,
             operation: None,
-            connections: SortedMap::new(),
+            connections: BTreeMap::new(),
             tells_old_owner_first: config.broken_rules().contains(&"old-owner-first"),
-            detours: SortedMap::new(),
+            detours: BTreeMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             status: None,
             fix_at: 0,

@@ -8,11 +8,11 @@ mod proxy;
 mod worker;
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::revision::client::{
     self, Election, Failure, Isolation, Mutex, Read, Session, SessionConfig, Stm, TrackerConfig, WatchTracker,
 };
@@ -96,8 +96,8 @@ pub(super) struct Client {
     busy: bool,
     watches: bool,
     state: State,
-    parts: SortedMap<Part, Machine>,
-    calls: SortedMap<u64, Call>,
+    parts: BTreeMap<Part, Machine>,
+    calls: BTreeMap<u64, Call>,
     connection_ids: ConnectionIds,
     target: u64,
     serial: u64,
@@ -152,8 +152,8 @@ impl Client {
             busy: id <= config.clients,
             watches: id > watchers && id <= candidates,
             state: State::Awake,
-            parts: SortedMap::new(),
-            calls: SortedMap::new(),
+            parts: BTreeMap::new(),
+            calls: BTreeMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             target: (id - 1) % settings.raft.nodes + 1,
             serial: 0,

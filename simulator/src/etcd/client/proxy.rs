@@ -1,6 +1,7 @@
 //! Runs a [`Proxy`] as a client process.
 
-use quorate::collections::SortedSet;
+use alloc::collections::BTreeSet;
+
 use quorate::revision::proxy::{Config, Output, Proxy};
 use quorate::revision::{Ask, Reply};
 
@@ -20,7 +21,7 @@ pub(super) struct Relay {
     /// Added to the proxy's stream IDs to get the world's.
     first: u64,
     /// The streams on which clients watch.
-    pub(super) watches: SortedSet<u64>,
+    pub(super) watches: BTreeSet<u64>,
 }
 
 impl Relay {
@@ -32,7 +33,7 @@ impl Relay {
         Self {
             proxy: Proxy::new(config),
             first,
-            watches: SortedSet::new(),
+            watches: BTreeSet::new(),
         }
     }
 

@@ -9,10 +9,9 @@ pub(crate) mod name;
 pub(crate) mod progress;
 pub(crate) mod trial;
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
-
-use quorate::collections::SortedMap;
 
 use super::targets::Purpose;
 use crate::base::time::{MILLISECOND, Time};
@@ -41,14 +40,14 @@ struct Listener {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Activities {
     /// The index into `histories` for each name and shard.
-    ids: SortedMap<(Name, u64), usize>,
+    ids: BTreeMap<(Name, u64), usize>,
     pub(crate) histories: Vec<History>,
     /// `Some` from the first success on.
     pub(crate) scale: Option<Scale>,
     /// By their connection, and a token that tells them apart on it.
-    listeners: SortedMap<(u64, Vec<u8>), Listener>,
+    listeners: BTreeMap<(u64, Vec<u8>), Listener>,
     /// For each activity and machine that has `listeners`: their number, and since when it has had some.
-    listener_counts: SortedMap<(usize, u64), (u64, Time)>,
+    listener_counts: BTreeMap<(usize, u64), (u64, Time)>,
     next_sample: Time,
     /// The code of the last error reply, also to a request of no activity.
     pub(crate) last_error: Option<String>,

@@ -4,8 +4,6 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
-
 use super::history::History;
 use super::name::{Name, RENEWAL, WORK};
 use super::progress::{Problem, Progress};
@@ -78,7 +76,7 @@ impl Aim {
     pub(crate) fn targets(&self) -> Vec<usize> {
         let first_shard = |index: &usize| self.steady[*index].shards.iter().min().copied();
         let mut sharded = Vec::from_iter((0..self.steady.len()).filter(|index| first_shard(index).is_some()));
-        sharded.shared_sort_by_key(first_shard);
+        sharded.sort_by_key(first_shard);
         let mut targets: Vec<usize> = Vec::new();
         for index in sharded {
             let is_hit = |shard| self.steady[index].shards.contains(&shard);
@@ -332,7 +330,7 @@ impl Trial {
         self.started_at = Some(now);
         // A warm-up may have used more shards than the steady work does.
         let mut ids = Vec::from_iter(0..self.progress.len());
-        ids.shared_sort_by_key(|id| core::cmp::Reverse(self.progress[*id].last));
+        ids.sort_by_key(|id| core::cmp::Reverse(self.progress[*id].last));
         for id in ids {
             let index = self.progress[id].steady;
             let Some(steady) = self.aim.steady.get(index) else {

@@ -3,9 +3,8 @@
 //! Old writes to one key that are in the same datasets are merged into the latest of them. Replication keeps their
 //! order, so a fault that loses any of them loses that one too, and its finding counts the others.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
-
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 
 use super::{Journal, Outcome, RETRY_WITHIN, Request, SHOWN_COMMAND};
 use crate::base::hash::hash;
@@ -63,7 +62,7 @@ impl Journal {
 
     fn merge_writes(&mut self, servers: &[Redis], now: Time) {
         let datasets = Vec::from_iter(servers.iter().flat_map(Redis::datasets));
-        let (mut sizes, mut latest) = (SortedMap::new(), SortedMap::new());
+        let (mut sizes, mut latest) = (BTreeMap::new(), BTreeMap::new());
         for (write, node, outcome) in self.old_writes(now) {
             let deciding = match outcome {
                 Outcome::Unchanged { missed: None } => {
@@ -101,8 +100,8 @@ impl Journal {
     /// reply, and those that another's finding depends on.
     fn old_writes(&self, now: Time) -> Vec<(Write, u64, Outcome)> {
         let mut writes = Vec::from_iter(&self.writes);
-        writes.shared_sort_by_key(|(_, (request, _))| request.at);
-        let (mut needed, mut retriable) = (SortedSet::new(), SortedMap::<_, Vec<&Request>>::new());
+        writes.sort_by_key(|(_, (request, _))| request.at);
+        let (mut needed, mut retriable) = (BTreeSet::new(), BTreeMap::<_, Vec<&Request>>::new());
         for (write, (request, outcome)) in &writes {
             if let Some(same) = retriable.get_mut(&request.identity())
                 && *outcome != Outcome::Unanswered
@@ -140,7 +139,7 @@ impl Journal {
             .values()
             .map(|(request, _)| request)
             .chain(self.open.values());
-        let used = SortedSet::from_iter(requests.map(|request| request.connection));
+        let used = BTreeSet::from_iter(requests.map(|request| request.connection));
         self.clients
             .retain(|connection, client| client.closed_at.is_none() || used.contains(connection));
     }

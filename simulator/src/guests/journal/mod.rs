@@ -2,11 +2,11 @@
 
 mod forget;
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::resp::Bytes;
 
 use crate::base::time::{MILLISECOND, SECOND, Time};
@@ -114,16 +114,16 @@ struct Client {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Journal {
     /// The commands that have neither got a reply nor changed any data.
-    open: SortedMap<Write, Request>,
-    writes: SortedMap<Write, (Request, Outcome)>,
+    open: BTreeMap<Write, Request>,
+    writes: BTreeMap<Write, (Request, Outcome)>,
     /// The number of unanswered writes. While there is none, a write that changes nothing cannot be a retry.
     unanswered: usize,
-    clients: SortedMap<u64, Client>,
+    clients: BTreeMap<u64, Client>,
     late: Vec<String>,
     redirected: Vec<String>,
-    unsupported: SortedSet<String>,
+    unsupported: BTreeSet<String>,
     /// The number of forgotten writes that each write stands for.
-    merged: SortedMap<Write, u64>,
+    merged: BTreeMap<Write, u64>,
     /// The number of entries that were dropped from `late` and `redirected`.
     omitted: u64,
     /// The number of entries that were left when the journal last forgot some, if it ever did.
@@ -227,8 +227,8 @@ impl Journal {
             ..Findings::default()
         };
         let mut writes = Vec::from_iter(&self.writes);
-        writes.shared_sort_by_key(|(_, (request, _))| request.at);
-        let mut retriable: SortedMap<_, Vec<&Request>> = SortedMap::new();
+        writes.sort_by_key(|(_, (request, _))| request.at);
+        let mut retriable: BTreeMap<_, Vec<&Request>> = BTreeMap::new();
         for (write, (request, outcome)) in writes {
             let (kept, remark) = match *outcome {
                 Outcome::Unchanged { missed: Some(missed) } => (

@@ -1,8 +1,7 @@
 //! Derives a command's keyspace events from its arguments, and from the databases before and after it.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
-
-use quorate::collections::{SortedMap, SortedSet};
 
 use super::{Changes, Entry, Stream, Table, Transfer, Type, is};
 
@@ -18,8 +17,8 @@ pub(in crate::redis) struct Executed<'a> {
     pub(in crate::redis) args: &'a [&'a [u8]],
     pub(in crate::redis) database: u8,
     pub(in crate::redis) now_ms: i64,
-    pub(in crate::redis) before: &'a SortedMap<u8, Table>,
-    pub(in crate::redis) after: &'a SortedMap<u8, Table>,
+    pub(in crate::redis) before: &'a BTreeMap<u8, Table>,
+    pub(in crate::redis) after: &'a BTreeMap<u8, Table>,
     pub(in crate::redis) changed: &'a Changes,
 }
 
@@ -27,7 +26,7 @@ impl<'a> Executed<'a> {
     /// Returns the events in the order in which Redis publishes them.
     pub(in crate::redis) fn events(&self) -> Vec<Event<'a>> {
         let mut events = Vec::new();
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         for event @ (class, _, place) in self.own_events() {
             if seen.insert(place) && class != 'n' && self.entry(self.before, place).is_none() {
                 events.push(('n', "new", place));
@@ -82,7 +81,7 @@ impl<'a> Executed<'a> {
                 [('t', "xadd", at(key))].into_iter().chain(trim).collect()
             }
             ("xreadgroup" | "xclaim" | "xautoclaim", _) => {
-                let mut seen = SortedSet::new();
+                let mut seen = BTreeSet::new();
                 let joined = keys.filter(|key| {
                     let [before, after] = self.measure(*key, Stream::consumer_count);
                     seen.insert(*key) && after > before
@@ -178,7 +177,7 @@ impl<'a> Executed<'a> {
         })
     }
 
-    fn entry(&self, tables: &'a SortedMap<u8, Table>, (database, key): Place<'_>) -> Option<&'a Entry> {
+    fn entry(&self, tables: &'a BTreeMap<u8, Table>, (database, key): Place<'_>) -> Option<&'a Entry> {
         tables
             .get(&database)?
             .get(key)

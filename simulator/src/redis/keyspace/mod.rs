@@ -22,11 +22,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Deref;
 
-use quorate::collections::SharedSort;
 use quorate::resp::Value;
 use serde::{Deserialize, Serialize};
 
-use collections::{Sequence, SortedMap};
+use collections::{BTreeMap, Sequence};
 pub(super) use convert::{array, count, float, int, is, timeout, timeout_ms, wrong_arity};
 pub(crate) use doubles::encode_reply;
 pub(super) use events::{Event, Executed};
@@ -34,7 +33,7 @@ pub(super) use keys::check_flush_mode;
 pub(super) use sort::sort_lookup_option;
 pub(super) use table::Table;
 pub(super) use transfer::Transfer;
-use types::sorted_sets::SortedSet;
+use types::sorted_sets::BTreeSet;
 use types::streams::Stream;
 pub(super) use types::streams::{StreamRead, StreamWait};
 use types::{bitmaps, geo, hashes, hyperloglogs, lists, sets, sorted_sets, streams, strings};
@@ -47,9 +46,9 @@ pub(super) type CommandResult = Result<Value, String>;
 type Text = Vec<u8>;
 /// A key or an element. Copying a node of a collection does not copy its bytes.
 type Item = Arc<[u8]>;
-type Hash = SortedMap<Item, Item>;
+type Hash = BTreeMap<Item, Item>;
 type List = Sequence<Item>;
-type Set = SortedMap<Item>;
+type Set = BTreeMap<Item>;
 
 /// The effect of a command. It dereferences to the changed keys.
 #[derive(Debug, Default)]
@@ -125,7 +124,7 @@ types!(
     Hash = "hash",
     List = "list",
     Set = "set",
-    SortedSet = "zset",
+    BTreeSet = "zset",
     Stream = "stream"
 );
 
@@ -137,7 +136,7 @@ impl Object {
             Self::Hash(hash) => hash.is_empty(),
             Self::List(list) => list.is_empty(),
             Self::Set(set) => set.is_empty(),
-            Self::SortedSet(set) => set.len() == 0,
+            Self::BTreeSet(set) => set.len() == 0,
         }
     }
 }
@@ -204,7 +203,7 @@ impl<'a> Db<'a> {
     /// Returns the keys that have not expired, in order.
     fn keys(&self) -> Vec<&[u8]> {
         let mut keys = Vec::from_iter(self.table.live_keys(self.now_ms, 0));
-        keys.shared_sort();
+        keys.sort();
         keys
     }
 

@@ -43,8 +43,8 @@ fn encoding(object: &Object) -> &'static str {
         Object::Set(set) if set.len() <= 512 && set.keys().all(|member| int(member).is_ok()) => "intset",
         Object::Hash(hash) if hash.len() <= 512 && hash.iter().all(|(a, b)| is_short(a) && is_short(b)) => "listpack",
         Object::Set(_) | Object::Hash(_) => "hashtable",
-        Object::SortedSet(set) if set.len() <= 128 && set.by_member().keys().all(is_short) => "listpack",
-        Object::SortedSet(_) => "skiplist",
+        Object::BTreeSet(set) if set.len() <= 128 && set.by_member().keys().all(is_short) => "listpack",
+        Object::BTreeSet(_) => "skiplist",
         Object::Stream(_) => "stream",
     }
 }

@@ -4,13 +4,12 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
 use quorate::resp::Value;
 use quorate::text::glob;
 
 use super::convert::*;
 use super::doubles::format_double;
-use super::{Db, Hash, Set, SortedSet};
+use super::{BTreeSet, Db, Hash, Set};
 
 /// Bounds the number of pages of a scan, because each page visits every element.
 const PAGES: usize = 16;
@@ -44,7 +43,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
             .map(|member| (&member[..], None))
             .collect(),
         "zscan" => {
-            let members = db.get(key)?.into_iter().flat_map(SortedSet::iter);
+            let members = db.get(key)?.into_iter().flat_map(BTreeSet::iter);
             members
                 .map(|(score, member)| (&member[..], Some(bulk(format_score(score)))))
                 .collect()
@@ -64,7 +63,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         .map(|(name, _)| position(name))
         .filter(|position| *position >= cursor)
         .collect();
-    positions.shared_sort();
+    positions.sort();
     positions.dedup();
     let next = positions.get(limit.max(all.len() / PAGES)).copied();
     let page = all

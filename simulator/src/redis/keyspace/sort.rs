@@ -4,8 +4,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use quorate::collections::SharedSort;
-
 use super::convert::*;
 use super::{CommandResult, Db, Hash, Item, List, Object, Text, WRONG_TYPE};
 use crate::redis::limits::limit_error;
@@ -99,7 +97,7 @@ fn select<'a>(db: &'a Db<'_>, key: &[u8], options: &Options<'_>) -> Result<Vec<&
         None => return Ok(Vec::new()),
         Some(Object::List(list)) => (list.iter().map(|item| &**item).collect(), false),
         Some(Object::Set(set)) => (set.keys().map(|item| &**item).collect(), true),
-        Some(Object::SortedSet(set)) => (set.iter().map(|(_, item)| &**item).collect(), false),
+        Some(Object::BTreeSet(set)) => (set.iter().map(|(_, item)| &**item).collect(), false),
         Some(_) => return Err(WRONG_TYPE.into()),
     };
     let keeps_order = options.by.is_some_and(|by| !by.contains(&b'*'));
@@ -110,7 +108,7 @@ fn select<'a>(db: &'a Db<'_>, key: &[u8], options: &Options<'_>) -> Result<Vec<&
             elements.reverse();
         }
         let mut weighted = Vec::from_iter(elements.iter().map(|element| (weight(element), *element)));
-        weighted.shared_sort_by_key(|(weight, _)| *weight);
+        weighted.sort_by_key(|(weight, _)| *weight);
         elements = weighted.iter().map(|(_, element)| *element).collect();
     } else if !keeps_order {
         let score = |element| match weight(element) {
@@ -119,7 +117,7 @@ fn select<'a>(db: &'a Db<'_>, key: &[u8], options: &Options<'_>) -> Result<Vec<&
         };
         let scored: Result<Vec<_>, _> = elements.into_iter().map(score).collect();
         let mut scored = scored.or(Err("ERR One or more scores can't be converted into double"))?;
-        scored.shared_sort_by(|(a, first), (b, second)| a.total_cmp(b).then_with(|| first.cmp(second)));
+        scored.sort_by(|(a, first), (b, second)| a.total_cmp(b).then_with(|| first.cmp(second)));
         elements = scored.into_iter().map(|(_, element)| element).collect();
     }
     // A set has no order to reverse, unless its result is stored: then it is sorted as text.

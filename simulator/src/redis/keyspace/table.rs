@@ -6,7 +6,7 @@ use core::ops::{Deref, Range};
 use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::collections::SortedMap;
+use super::collections::BTreeMap;
 use super::{Entry, Item};
 
 type Entries = RedBlackTreeMapSync<Item, Entry>;
@@ -20,7 +20,7 @@ type Entries = RedBlackTreeMapSync<Item, Entry>;
 pub(in crate::redis) struct Table {
     entries: Entries,
     #[serde(skip)]
-    by_deadline: SortedMap<(i64, Item)>,
+    by_deadline: BTreeMap<(i64, Item)>,
 }
 
 impl Table {

@@ -1,8 +1,7 @@
 //! The commands that involve two databases: `COPY`, `MOVE` and `SWAPDB`.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-
-use quorate::collections::SortedMap;
 
 use super::convert::*;
 use super::{Changes, CommandResult, DATABASES, Impact, Table};
@@ -61,7 +60,7 @@ impl<'a> Transfer<'a> {
     }
 
     /// Executes the command. A swap reports only one of its keys, so that it takes constant time.
-    pub(in crate::redis) fn run(&self, tables: &mut SortedMap<u8, Table>, now_ms: i64) -> (CommandResult, Changes) {
+    pub(in crate::redis) fn run(&self, tables: &mut BTreeMap<u8, Table>, now_ms: i64) -> (CommandResult, Changes) {
         let live = |(database, key): Place<'_>| tables.get(&database)?.get(key).filter(|entry| entry.is_live(now_ms));
         let (reply, changed) = match *self {
             Self::Copy { from, to, .. } | Self::Move { from, to } => {
@@ -98,7 +97,7 @@ impl<'a> Transfer<'a> {
     }
 
     /// Returns whether the command, which has changed `tables`, affected a key.
-    pub(in crate::redis) fn affects(&self, place: Place<'_>, tables: &SortedMap<u8, Table>, now_ms: i64) -> bool {
+    pub(in crate::redis) fn affects(&self, place: Place<'_>, tables: &BTreeMap<u8, Table>, now_ms: i64) -> bool {
         match *self {
             Self::Copy { to, .. } => place == to,
             Self::Move { from, to } => place == from || place == to,

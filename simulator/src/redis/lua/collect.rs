@@ -4,12 +4,11 @@
 //! same instruction on every platform. Library functions do not root the values that they hold, so it waits while one
 //! of them is calling back into the script. It never runs in a script that has coroutines or weak tables.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
 use lua_types::{GcRef, LuaClosure, LuaError, LuaProto, LuaValue, StackIdx};
-
-use quorate::collections::SortedSet;
 
 use super::api::Lua;
 use super::budget::{self, Budget, ENTRY_BYTES, STRING_BYTES, TABLE_BYTES};
@@ -83,7 +82,7 @@ fn native_depth(lua: &Lua) -> u32 {
 #[derive(Default)]
 struct Reachable {
     /// Their addresses.
-    objects: SortedSet<usize>,
+    objects: BTreeSet<usize>,
     bytes: u64,
     /// The number of references visited.
     values: usize,

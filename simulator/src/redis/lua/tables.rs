@@ -4,14 +4,13 @@
 //! traversal visits numbers in ascending order, strings in byte order, booleans, and then objects in the order in which
 //! they were first used as a key or printed.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use lua_types::{LuaClosure, LuaError, LuaValue};
-
-use quorate::collections::{SortedMap, SortedSet};
 
 use super::api::{Api, Lua, Returns, Table, number_of};
 use super::budget::{BYTES_PER_STEP, Budget, ENTRY_BYTES};
@@ -22,12 +21,12 @@ const READ_ONLY: &str = "Attempt to modify a readonly table";
 /// What a call knows about its objects, by address.
 #[derive(Default)]
 pub(super) struct Registry {
-    serials: SortedMap<usize, usize>,
+    serials: BTreeMap<usize, usize>,
     last_serial: usize,
     /// The sorted keys of each table that `next` is traversing.
-    traversals: SortedMap<usize, Vec<LuaValue>>,
+    traversals: BTreeMap<usize, Vec<LuaValue>>,
     /// The content of each read-only table, which is an empty proxy.
-    contents: SortedMap<usize, Table>,
+    contents: BTreeMap<usize, Table>,
 }
 
 impl Registry {
@@ -68,7 +67,7 @@ fn with_registry<T>(body: impl FnOnce(&mut Registry) -> T) -> T {
 }
 
 /// Forgets all objects but those at `addresses`, because new objects may get the addresses of the others.
-pub(super) fn retain(addresses: &SortedSet<usize>) {
+pub(super) fn retain(addresses: &BTreeSet<usize>) {
     with_registry(|registry| {
         let is_kept = |address: &usize| address % 2 == 1 || addresses.contains(address);
         registry.serials.retain(|address, _| is_kept(address));

@@ -1,10 +1,10 @@
 //! Starts, ticks and crashes a simulated server.
 
+use alloc::collections::BTreeMap;
 use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::replication::{Config as ServerConfig, PrimaryAddress, Server};
 
 use super::commands::admin::Admin;
@@ -61,8 +61,8 @@ impl Redis {
             was_master: server.is_primary(),
             server,
             run_id: run_id(self.id, self.starts),
-            peers: SortedMap::new(),
-            guests: SortedMap::new(),
+            peers: BTreeMap::new(),
+            guests: BTreeMap::new(),
             watchers: Default::default(),
             schedule: Default::default(),
             subscribers: Default::default(),

@@ -16,12 +16,11 @@ mod replication;
 mod scripts;
 mod sessions;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::{Config as ServerConfig, History, ReplicationId, Server, Stored};
 use quorate::resp::{Bytes, RequestDecoder};
 
@@ -76,11 +75,11 @@ struct Link {
 struct Process {
     server: Server,
     run_id: String,
-    peers: SortedMap<u64, Peer>,
+    peers: BTreeMap<u64, Peer>,
     /// Additional state for the peers that are guests.
-    guests: SortedMap<u64, session::Session>,
+    guests: BTreeMap<u64, session::Session>,
     /// The guests that watch keys.
-    watchers: SortedSet<u64>,
+    watchers: BTreeSet<u64>,
     schedule: schedule::Schedule,
     subscribers: pubsub::Subscribers,
     admin: admin::Admin,

@@ -2,13 +2,12 @@
 
 pub(crate) mod stamp;
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
-
-use quorate::collections::SortedMap;
 
 use super::questions::Predicate;
 use super::{Moment, World};
@@ -147,7 +146,7 @@ impl Script {
         let stamp = Stamp::parse(stamp).map_err(|reason| Error::Script { line: number, reason })?;
         self.has_stamp = true;
         self.is_from_earlier_release |= stamp.is_from_earlier_release();
-        if stamp.covers(self.checksum) {
+        if stamp.covers(self.checksum.clone()) {
             self.steps.push((number, Step::Stamp(stamp)));
         }
         Ok(())
@@ -358,7 +357,7 @@ impl fmt::Display for Report {
 pub(crate) struct Run {
     script: Script,
     next_step: usize,
-    marks: SortedMap<String, Moment>,
+    marks: BTreeMap<String, Moment>,
     failures: Vec<Failure>,
     expectations: u64,
     hashes: Vec<(usize, u64)>,
@@ -371,7 +370,7 @@ impl Run {
         Self {
             script,
             next_step: 0,
-            marks: SortedMap::new(),
+            marks: BTreeMap::new(),
             failures: Vec::new(),
             expectations: 0,
             hashes: Vec::new(),

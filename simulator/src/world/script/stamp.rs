@@ -106,7 +106,7 @@ impl fmt::Display for Stamp {
 }
 
 /// A checksum of a script's lines, without comments and line endings.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Checksum(Hasher);
 
 impl Checksum {

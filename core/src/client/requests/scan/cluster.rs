@@ -5,6 +5,7 @@
 //! under that cursor. If another position already uses it, the next slot is used. Unknown cursors are left to the
 //! router.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::ToString;
 use alloc::sync::Arc;
@@ -17,7 +18,6 @@ use crate::client::connections::pending_outputs::Queued;
 use crate::client::context::Context;
 use crate::client::reports::error::Error;
 use crate::cluster::{RouteError, SLOTS, SlotMap, key_slot, scan_cursor};
-use crate::collections::SortedMap;
 use crate::resp::Value;
 
 /// How long a scan may repeat passes that cover no new slot before it fails, in milliseconds.
@@ -67,11 +67,11 @@ impl ClusterScan {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ClusterScans {
-    in_flight: SortedMap<u64, ClusterScan>,
+    in_flight: BTreeMap<u64, ClusterScan>,
     positions: RecentCursors<Position>,
     /// The last pages of passes that covered no new slot, by request. Each is held until its due time, so that the scan
     /// backs off.
-    delayed_pages: SortedMap<u64, (u64, Queued)>,
+    delayed_pages: BTreeMap<u64, (u64, Queued)>,
 }
 
 impl ClusterScans {

@@ -4,12 +4,12 @@
 //! slots that the node owned in both views, and that were open (migrating or importing) in neither. Keys of an open
 //! slot only move from source to target, so a pass of the source and then of the target covers it.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::cluster::bus::SlotSet;
 use crate::cluster::{ClusterNode, OpenSlot, OpenWay, SLOTS, SlotMap};
-use crate::collections::SortedMap;
 
 /// The slots of one node at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl Migration {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Progress {
     covered: SlotSet,
-    migrations: SortedMap<u16, Migration>,
+    migrations: BTreeMap<u16, Migration>,
 }
 
 impl Progress {

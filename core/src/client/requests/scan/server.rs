@@ -5,7 +5,7 @@
 //! an alias for the start of the scan. That is allowed, since `SCAN` may return an element twice. Aliases also
 //! distinguish equal cursors of two servers.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -16,7 +16,6 @@ use crate::client::connections::pool::Connections;
 use crate::client::context::Context;
 use crate::client::settings::config::Servers;
 use crate::cluster::{Address, scan_restart_cursor};
-use crate::collections::SortedMap;
 use crate::command::Binding;
 use crate::resp::{Value, View};
 
@@ -126,7 +125,7 @@ struct Request {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Scans {
     /// By request. Those that a session has queued after `MULTI` are under the session's number.
-    in_flight: SortedMap<u64, Request>,
+    in_flight: BTreeMap<u64, Request>,
     issued: RecentCursors<Issued>,
     info: InfoSupport,
 }

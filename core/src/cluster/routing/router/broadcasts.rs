@@ -1,10 +1,11 @@
 //! Keeps a command for every shard or node in step with the slot map. Its parts have no slot, and get no redirect.
 
+use alloc::collections::BTreeSet;
+
 use super::Router;
 use super::request::{Part, Request};
 use crate::cluster::routing::plan::{Scope, plan};
 use crate::cluster::{Address, SlotMap};
-use crate::collections::SortedSet;
 
 impl Router {
     /// Makes the result of a broadcast wait for a new map, which may change its nodes. It is still sent at once, so
@@ -49,7 +50,7 @@ impl Router {
             return;
         };
         let nodes = planned.parts.iter().filter_map(|part| self.map.node(part.node));
-        let mut missing = SortedSet::from_iter(nodes.filter_map(|node| node.address.clone()));
+        let mut missing = BTreeSet::from_iter(nodes.filter_map(|node| node.address.clone()));
         for (index, part) in request.parts.clone().iter().enumerate() {
             if part.node.as_ref().is_some_and(|node| !missing.remove(node)) {
                 part.in_flight().map(|send| self.abandon(send));

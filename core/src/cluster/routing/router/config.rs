@@ -8,7 +8,7 @@ use crate::cluster::routing::read::ReadPolicy;
 /// The settings of a [`Router`](super::Router). The reply timeout is set separately, with
 /// [`set_answer_timeout_ms`](super::Router::set_answer_timeout_ms).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct RouterConfig {
     /// The nodes from which to fetch the first slot map. At least one is required.
     pub seeds: Vec<Address>,

@@ -1,12 +1,12 @@
 //! Uses `COMMAND INFO` to learn about commands that are not in the table, such as module commands.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::request::Request;
 use super::{RouteError, Router};
 use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
 use crate::cluster::routing::read::ReadRouter;
-use crate::collections::SortedMap;
 use crate::command::{CommandInfo, KeyPosition, KeysError};
 use crate::resp::Value;
 
@@ -15,7 +15,7 @@ const MAX_LEARNED: usize = 1_000;
 
 /// A command's metadata from `COMMAND INFO`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Learned {
     is_readonly: bool,
     /// The key positions: first, last (from the end if negative) and step. There are no keys if `first` is 0.
@@ -25,14 +25,14 @@ struct Learned {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Learning {
     pub(super) is_on: bool,
     /// The learned commands, by lowercase name.
-    known: SortedMap<Vec<u8>, Learned>,
+    known: BTreeMap<Vec<u8>, Learned>,
     /// The command names with a pending `COMMAND INFO`, by request ID.
     #[cfg_attr(feature = "serde", serde(rename = "asked"))]
-    queries: SortedMap<u64, Vec<u8>>,
+    queries: BTreeMap<u64, Vec<u8>>,
     /// Whether a command was just learned, so that waiting requests can be planned.
     is_new: bool,
 }

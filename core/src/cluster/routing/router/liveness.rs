@@ -1,12 +1,12 @@
 //! Detects nodes that stop replying. A connection to a dead host can stay open for 15 minutes, and a stopped server
 //! still accepts writes to its socket. So the router applies its own timeout.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{Flight, NO_REQUEST, Router, RouterOutput};
 use crate::added::Added;
 use crate::cluster::address::Address;
-use crate::collections::SortedMap;
 use crate::resp::write_command;
 
 /// A check that runs more than this many milliseconds late means that the client stalled, not the nodes. Their replies
@@ -15,18 +15,18 @@ const STALL_MS: u64 = 1_000;
 
 /// Per-node state that is not in the map: liveness and reconnects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename = "Nodes"))]
 pub(super) struct Liveness {
     /// The time of each node's last reply.
     #[cfg_attr(feature = "serde", serde(rename = "heard"))]
-    last_reply: SortedMap<Address, u64>,
+    last_reply: BTreeMap<Address, u64>,
     /// The unresponsive nodes, each with the send ID of the `PING` that probes it.
     #[cfg_attr(feature = "serde", serde(rename = "silent"))]
-    unresponsive: SortedMap<Address, u64>,
+    unresponsive: BTreeMap<Address, u64>,
     /// The nodes that were reconnected, each with the first send ID that uses a new connection.
     #[cfg_attr(feature = "serde", serde(rename = "renewed"))]
-    reconnected: SortedMap<Address, u64>,
+    reconnected: BTreeMap<Address, u64>,
     /// The time of the next timeout check.
     #[cfg_attr(feature = "serde", serde(rename = "look_at"))]
     next_check: Option<u64>,
@@ -95,7 +95,7 @@ impl Router {
             }
         }
         // Replies on a shared connection arrive in order, so any reply is a sign of life for all later sends.
-        let mut pending: SortedMap<&Address, (u64, Option<u64>)> = SortedMap::new();
+        let mut pending: BTreeMap<&Address, (u64, Option<u64>)> = BTreeMap::new();
         let mut blocking = Vec::new();
         for (id, flight) in self.flights.iter().filter(|(_, flight)| !flight.abandoned.0) {
             let since = flight.sent_at.0;

@@ -14,7 +14,7 @@ mod request;
 mod scan;
 mod zones;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
 pub use config::RouterConfig;
@@ -37,7 +37,6 @@ use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
-use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::command::{Binding, CommandInfo, KeysError, Waits, instead_of, keys_of, waits_of};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
@@ -47,7 +46,7 @@ const NO_REQUEST: u64 = 0;
 
 /// A send that is in flight.
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Flight {
     request: u64,
     part: usize,
@@ -99,7 +98,7 @@ struct Flight {
 /// # Ok::<(), quorate::cluster::RouteError>(())
 /// ```
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Router {
     config: RouterConfig,
     map: SlotMap,
@@ -107,10 +106,10 @@ pub struct Router {
     reads: ReadRouter,
     random: Random,
     requests: Requests,
-    flights: SortedMap<u64, Flight>,
+    flights: BTreeMap<u64, Flight>,
     next: u64,
     /// The unreachable nodes, each with the time until which it is avoided.
-    avoided: SortedMap<Address, u64>,
+    avoided: BTreeMap<Address, u64>,
     /// Whether a map refresh is in flight.
     refreshing: bool,
     /// The time of the last refresh attempt.
@@ -126,7 +125,7 @@ pub struct Router {
     replicas: Added<replicas::Checks, 5>,
     /// The broadcasts whose result waits for a map. Only a client's router has any, and it is never saved.
     #[cfg_attr(feature = "serde", serde(skip))]
-    unconfirmed: SortedSet<u64>,
+    unconfirmed: BTreeSet<u64>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -147,9 +146,9 @@ impl Router {
             reads: ReadRouter::new(config.reads.clone(), config.seed),
             random: Random::new(config.seed),
             requests: Requests::default(),
-            flights: SortedMap::new(),
+            flights: BTreeMap::new(),
             next: 1,
-            avoided: SortedMap::new(),
+            avoided: BTreeMap::new(),
             refreshing: false,
             refreshed: None,
             stale: false,
@@ -552,7 +551,7 @@ impl Router {
         }
         // Reachable nodes come first, so that a dead seed does not delay all requests.
         let avoided = &self.avoided;
-        nodes.shared_sort_by_key(|node| avoided.contains_key(node));
+        nodes.sort_by_key(|node| avoided.contains_key(node));
         nodes
     }
 

@@ -12,7 +12,7 @@ use crate::resp::Value;
 
 /// An output of a [`Router`](super::Router). Carry out the outputs in order.
 #[derive(Clone, Debug, PartialEq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RouterOutput {
     /// Write these bytes to a node in one piece, and pass each reply to [`Router::reply`](super::Router::reply). If the
@@ -63,7 +63,7 @@ pub enum RouterOutput {
 
 /// An error from a cluster router: a request failed, or a call was invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RouteError {
     /// The configuration has no seed nodes from which to fetch the slot map.

@@ -1,20 +1,20 @@
 //! Keeps reads away from replicas that have lost their primaries, or have no data yet. Slot maps do not show that, so
 //! a `ROLE` precedes a read once a second.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{NO_REQUEST, Router};
 use crate::cluster::{Address, ReadPolicy, Shard};
-use crate::collections::SortedMap;
 use crate::resp::Value;
 
 const CHECK_INTERVAL_MS: u64 = 1_000;
 const MAX_MAP_AGE_MS: u64 = 10_000;
 
-pub(super) type Checks = SortedMap<Address, Check>;
+pub(super) type Checks = BTreeMap<Address, Check>;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Check {
     send: u64,
     valid_until: u64,
@@ -67,8 +67,7 @@ impl Router {
             return;
         }
         let mut reads = Vec::new();
-        for later in Vec::from_iter(self.flights.range(send..).map(|(later, _)| *later)) {
-            let flight = &mut self.flights[&later];
+        for (_, flight) in self.flights.range_mut(send..) {
             let is_read = self
                 .requests
                 .get(flight.request)

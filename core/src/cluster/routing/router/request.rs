@@ -1,17 +1,17 @@
 //! Pending requests, the state of their parts, and indexes of the waiting parts.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::cluster::routing::plan::{self, Plan};
-use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::command::CommandTraits;
 use crate::resp::Value;
 
 /// The state of one part of a request.
 #[derive(Clone, Debug, PartialEq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum PartState {
     /// In flight.
     Sent,
@@ -25,7 +25,7 @@ pub(super) enum PartState {
 }
 
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Part {
     /// Indices into the command's arguments. A dropped part has none.
     pub(super) arguments: Vec<u32>,
@@ -65,7 +65,7 @@ impl Part {
 }
 
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Request {
     /// The commands: one, or those of a transaction.
     pub(super) commands: Vec<Vec<Vec<u8>>>,
@@ -109,16 +109,16 @@ impl Request {
 
 /// The pending requests, with indexes that avoid scanning thousands of them.
 #[derive(Clone, Debug, Default)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Requests {
-    all: SortedMap<u64, Request>,
+    all: BTreeMap<u64, Request>,
     /// The parts that await a retry, as (time, request, part).
-    waiting: SortedSet<(u64, u64, usize)>,
-    waiting_for_map: SortedSet<(u64, usize)>,
+    waiting: BTreeSet<(u64, u64, usize)>,
+    waiting_for_map: BTreeSet<(u64, usize)>,
     /// Requests without a plan.
-    unplanned: SortedSet<u64>,
+    unplanned: BTreeSet<u64>,
     /// The requests with a deadline, as (time, request).
-    deadlines: Added<SortedSet<(u64, u64)>>,
+    deadlines: Added<BTreeSet<(u64, u64)>>,
 }
 
 impl Requests {
@@ -234,7 +234,7 @@ impl Requests {
     pub(super) fn due(&self, now: u64) -> Vec<(u64, usize)> {
         let due = self.waiting.range(..=(now, u64::MAX, usize::MAX));
         let mut due: Vec<(u64, usize)> = due.map(|&(_, id, part)| (id, part)).collect();
-        due.shared_sort();
+        due.sort();
         due
     }
 

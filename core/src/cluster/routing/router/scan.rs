@@ -1,13 +1,13 @@
 //! Cluster-wide `SCAN`, one node after another. The caller's cursor is the node's cursor shifted left by 14 bits, which
 //! hold a slot that the node serves. So it remains usable when the map changes.
 
+use alloc::collections::BTreeSet;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::request::Request;
 use crate::cluster::SLOTS;
 use crate::cluster::map::SlotMap;
-use crate::collections::SortedSet;
 use crate::resp::Value;
 use crate::text::number;
 
@@ -65,7 +65,7 @@ pub(super) fn reply(reply: Value, slot: u16, map: &SlotMap) -> Value {
 /// Returns the first slot of the next shard. Shards are scanned in the order of their first slots, so those that start
 /// at or before `slot` are done.
 fn next_node(map: &SlotMap, slot: u16) -> Option<u16> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let ranges = map.ranges();
     let mut first = ranges.iter().filter(|range| seen.insert(range.shard));
     first

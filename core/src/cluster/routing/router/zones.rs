@@ -1,6 +1,7 @@
 //! Discovers the availability zones of nodes. Valkey reports them in slot maps since 9.1, and in `INFO` since 8.0.
 //! Nodes whose zone is not in the map are queried with `INFO`.
 
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::str;
@@ -9,15 +10,14 @@ use super::Router;
 use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
-use crate::collections::SortedMap;
 use crate::resp::Value;
 
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Zones {
     #[cfg_attr(feature = "serde", serde(rename = "said"))]
-    reported: SortedMap<Address, String>,
+    reported: BTreeMap<Address, String>,
 }
 
 impl Zones {

@@ -5,6 +5,7 @@ mod keep_alives;
 mod stalls;
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -13,7 +14,6 @@ use super::machine::{ClusterClient, Stream};
 use super::members::{probe, shows_health};
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
 use super::{IdMap, sorted};
-use crate::collections::SortedSet;
 use crate::etcd::api;
 use crate::etcd::api::{ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
 
@@ -36,10 +36,10 @@ pub(super) struct Calls {
     /// The number of watches that were sent, but are not created yet.
     opening: u32,
     /// The calls that can be sent as soon as there is a member, a token and room.
-    waiting: SortedSet<(Priority, OperationId)>,
-    timers: SortedSet<(u64, OperationId)>,
+    waiting: BTreeSet<(Priority, OperationId)>,
+    timers: BTreeSet<(u64, OperationId)>,
     /// The keep-alives in flight that have no copy yet, by the time at which they were sent.
-    uncopied: SortedSet<(u64, OperationId)>,
+    uncopied: BTreeSet<(u64, OperationId)>,
 }
 
 /// The receiver of a call's result.

@@ -5,14 +5,13 @@ mod grpc;
 #[cfg(feature = "grpc")]
 mod streams;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Attempt, ClusterClient, Incoming, Message, Output, Secret};
-use crate::collections::SortedMap;
 use crate::etcd::api::StreamId;
 use crate::etcd::api::document::Json;
 use crate::etcd::wire::fields::Fields;
@@ -52,10 +51,10 @@ const TLS_REJECTIONS: [&str; 9] = [
 pub struct HttpClient {
     client: ClusterClient,
     is_browser: bool,
-    exchanges: SortedMap<StreamId, Exchange>,
+    exchanges: BTreeMap<StreamId, Exchange>,
     /// The gRPC calls in flight.
     #[cfg(feature = "grpc")]
-    calls: SortedMap<StreamId, Call>,
+    calls: BTreeMap<StreamId, Call>,
     #[cfg(feature = "grpc")]
     shared: streams::Shared,
     /// The outputs that precede the client's next.
@@ -96,7 +95,7 @@ pub struct HttpRequest {
 
 /// The stage at which an HTTP exchange failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum HttpFailure {
@@ -144,9 +143,9 @@ impl HttpClient {
         Self {
             client,
             is_browser: false,
-            exchanges: SortedMap::new(),
+            exchanges: BTreeMap::new(),
             #[cfg(feature = "grpc")]
-            calls: SortedMap::new(),
+            calls: BTreeMap::new(),
             #[cfg(feature = "grpc")]
             shared: streams::Shared::default(),
             outputs: VecDeque::new(),

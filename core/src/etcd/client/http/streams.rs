@@ -12,12 +12,11 @@
 //! - The proxy renews a lease by itself while a stream that has named it is open, and answers only when it does so. Its
 //!   answers therefore come later and later, until all such streams are closed.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::HttpClient;
 use super::grpc::encode_watch;
-use crate::collections::SortedMap;
 use crate::etcd::api::{Request, Response, StreamId, WatchCreateRequest, WatchResponse};
 use crate::etcd::client::{Attempt, IdMap, Incoming, Message, Output};
 use crate::etcd::recipes::WatchTracker;
@@ -48,10 +47,10 @@ struct Stream {
     /// The attempt that opened it, with this stream's ID.
     head: Attempt,
     /// The attempts that it carries, each with its watch's ID once that is created.
-    attempts: SortedMap<StreamId, Option<i64>>,
+    attempts: BTreeMap<StreamId, Option<i64>>,
     /// The unanswered keep-alives by their leases, each with the time at which it was sent. An aborted one stays, because
     /// its response must not pass for that of a later one.
-    keep_alives: SortedMap<i64, (StreamId, u64)>,
+    keep_alives: BTreeMap<i64, (StreamId, u64)>,
     /// The unanswered requests to create a watch, in order, each with its message until that is written.
     creating: VecDeque<(StreamId, Vec<u8>)>,
     /// The attempts by their watches' IDs, each with the revision at its creation.
@@ -134,8 +133,8 @@ impl HttpClient {
         self.start_call(head.clone(), Some(Vec::new()));
         let stream = Stream {
             head,
-            attempts: SortedMap::new(),
-            keep_alives: SortedMap::new(),
+            attempts: BTreeMap::new(),
+            keep_alives: BTreeMap::new(),
             creating: VecDeque::new(),
             watches: IdMap::default(),
             is_member: false,

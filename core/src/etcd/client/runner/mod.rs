@@ -5,7 +5,7 @@ mod catch_up;
 mod health;
 mod wait_limit;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
 use super::calls::Owner;
@@ -13,7 +13,6 @@ use super::error::Error;
 use super::machine::{ClusterClient, Phase};
 use super::message::{Message, OperationId, Outcome, Output};
 use super::{IdMap, sorted};
-use crate::collections::SortedSet;
 use crate::etcd::api::{
     Compare, KeyValue, LeaseRevokeRequest, Namespace, RangeRequest, RangeResponse, Request, Response, WatchResponse,
 };
@@ -29,9 +28,9 @@ const MAX_CALLS: usize = 4;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recipes {
     all: IdMap<Running>,
-    timers: SortedSet<(u64, OperationId)>,
+    timers: BTreeSet<(u64, OperationId)>,
     /// The running recipes that have a session.
-    pub(super) sessions: SortedSet<OperationId>,
+    pub(super) sessions: BTreeSet<OperationId>,
 }
 
 #[derive(Clone, Debug)]

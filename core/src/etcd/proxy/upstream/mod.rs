@@ -3,13 +3,13 @@
 mod fragments;
 mod slow;
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde_json::Value;
 
 use super::Proxy;
-use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::document::write;
 use crate::etcd::api::{Ask, Error, NO_HANDLER, Profile, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
 use crate::etcd::proxy;
@@ -34,11 +34,11 @@ pub(crate) struct Upstream {
     /// The proxy's own client URL, and the members' URLs.
     url: String,
     member_urls: Vec<String>,
-    links: SortedMap<LinkId, Link>,
-    by_stream: SortedMap<StreamId, LinkId>,
-    idle: SortedSet<(u32, LinkId)>,
+    links: BTreeMap<LinkId, Link>,
+    by_stream: BTreeMap<StreamId, LinkId>,
+    idle: BTreeSet<(u32, LinkId)>,
     /// For each member that has been reached: why its gateway cannot be used, or `None` if it has answered.
-    problems: SortedMap<u32, Option<&'static str>>,
+    problems: BTreeMap<u32, Option<&'static str>>,
     next_check: Option<u64>,
 }
 
@@ -64,10 +64,10 @@ impl Upstream {
             proxy,
             url,
             member_urls,
-            links: SortedMap::new(),
-            by_stream: SortedMap::new(),
-            idle: SortedSet::new(),
-            problems: SortedMap::new(),
+            links: BTreeMap::new(),
+            by_stream: BTreeMap::new(),
+            idle: BTreeSet::new(),
+            problems: BTreeMap::new(),
             next_check: None,
         }
     }

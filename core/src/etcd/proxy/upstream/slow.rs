@@ -1,9 +1,9 @@
 //! Tells a slow request from a failed member: while a request waits, its member is checked on another connection.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::{Link, LinkId, MEMBER_LIST, Output, Sockets, Upstream, http};
-use crate::collections::SortedSet;
 use crate::etcd::api::{Ask, Request, StreamId};
 
 const CHECKS_PER_TIMEOUT: u64 = 4;
@@ -46,7 +46,7 @@ impl Upstream {
         });
         let waiting = self.links.values().filter(|link| link.waiting_stream().is_some());
         let slow = waiting.filter(|link| now - link.sent_at >= timeout / CHECKS_PER_TIMEOUT);
-        for member in SortedSet::from_iter(slow.map(|link| link.member)) {
+        for member in BTreeSet::from_iter(slow.map(|link| link.member)) {
             // The member list needs no database, which a defragmentation locks. A chunked request requires a leader.
             let head = http::request(self.url_of(member), MEMBER_LIST, "", None);
             let unsent = Some([head, http::chunk("{}"), Vec::from(b"0\r\n\r\n")].concat());

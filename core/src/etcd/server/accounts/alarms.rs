@@ -1,10 +1,10 @@
 //! The alarm of a full database, and the requests that it refuses (`applierV3Capped` in etcd's `apply` package).
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collections::SortedSet;
 use crate::etcd::api::document::{Json, UnknownNames};
 use crate::etcd::api::{Error, InvalidMessage, Profile, Request, RequestOp, TxnRequest};
 use crate::etcd::store::{Store, txn};
@@ -13,7 +13,7 @@ use crate::etcd::wire::status::ErrorStatus;
 
 /// The IDs of the members that have raised `NOSPACE`.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Alarms(pub(super) SortedSet<u64>);
+pub(crate) struct Alarms(pub(super) BTreeSet<u64>);
 
 impl Alarms {
     /// Serves `/v3/maintenance/alarm`.

@@ -4,11 +4,11 @@
 
 pub(crate) mod alarms;
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::about::About;
-use crate::collections::SortedMap;
 use crate::etcd::api::document::{Json, UnknownNames};
 use crate::etcd::api::{Ask, Error, Profile, Reply, Request, TxnRequest, WatchResponse};
 use crate::etcd::store::auth::ROOT;
@@ -30,7 +30,7 @@ pub struct Accounts {
     auth: Auth,
     enabled: bool,
     /// Each user's password, and the value of `changes` when it was set, from which the token is derived.
-    passwords: SortedMap<String, (String, u64)>,
+    passwords: BTreeMap<String, (String, u64)>,
     changes: u64,
     alarms: Alarms,
 }

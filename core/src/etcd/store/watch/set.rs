@@ -3,12 +3,12 @@
 //! A watch is a cursor into the log. Synced watches are looked up by the keys that change, so idle ones cost nothing.
 //! An unsynced watch, which started in the past or whose stream was paused, catches up from the log.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::range::End;
 use crate::etcd::api::{StreamId, WatchCreateRequest, WatchFilter, prefix_end};
 use crate::etcd::store::keys::slab::{Slab, Slot};
@@ -47,12 +47,12 @@ impl Watch {
 /// An index of watches by the keys that they cover.
 #[derive(Clone, Debug, Default)]
 struct WatchIndex {
-    keys: HashMap<Vec<u8>, SortedSet<Slot>, FixedState>,
-    prefixes: HashMap<Vec<u8>, SortedSet<Slot>, FixedState>,
+    keys: HashMap<Vec<u8>, BTreeSet<Slot>, FixedState>,
+    prefixes: HashMap<Vec<u8>, BTreeSet<Slot>, FixedState>,
     /// The number of watched prefixes of each length.
-    lengths: SortedMap<usize, usize>,
+    lengths: BTreeMap<usize, usize>,
     /// The ranges that are neither a key nor a prefix, by start key.
-    ranges: SortedMap<(Vec<u8>, Slot), Vec<u8>>,
+    ranges: BTreeMap<(Vec<u8>, Slot), Vec<u8>>,
 }
 
 /// The kind of range that a watch covers.
@@ -88,7 +88,7 @@ impl WatchIndex {
     }
 
     fn remove(&mut self, watch: Slot, key: &[u8], range_end: &[u8]) {
-        let remove_from = |map: &mut HashMap<Vec<u8>, SortedSet<Slot>, FixedState>, key: &[u8]| {
+        let remove_from = |map: &mut HashMap<Vec<u8>, BTreeSet<Slot>, FixedState>, key: &[u8]| {
             let Some(watches) = map.get_mut(key) else { return false };
             watches.remove(&watch);
             let empty = watches.is_empty();
@@ -135,20 +135,20 @@ impl WatchIndex {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Watches {
     all: Slab<Watch>,
-    by_id: SortedMap<(StreamId, i64), Slot>,
+    by_id: BTreeMap<(StreamId, i64), Slot>,
     /// The next automatic watch ID of each stream.
-    next_ids: SortedMap<StreamId, i64>,
+    next_ids: BTreeMap<StreamId, i64>,
     synced: WatchIndex,
     /// The number of synced watches.
     synced_count: usize,
     /// The number of times that any watch has become synced.
     pub(crate) synced_ever: u64,
     /// The unsynced watches of the streams that are not paused.
-    catching_up: SortedSet<Slot>,
+    catching_up: BTreeSet<Slot>,
     /// The streams that currently accept no events.
-    paused: SortedSet<StreamId>,
+    paused: BTreeSet<StreamId>,
     /// The watches with `progress_notify`, by the time of their next check.
-    progress_checks: SortedSet<(u64, Slot)>,
+    progress_checks: BTreeSet<(u64, Slot)>,
 }
 
 impl Watches {

@@ -5,24 +5,23 @@
 
 use alloc::vec::Vec;
 
-use super::encoding::decode;
-use super::schema::{self, declare};
+use super::encoding::{declare, decode};
 use crate::etcd::api::{InvalidMessage, Request, RequestOp, retry};
 
 declare! {
     Range {
-        2 range_end: Option<Vec<u8>>;
+        #[prost(bytes = "vec", optional, tag = 2)] range_end: Option<Vec<u8>>,
     }
     Compare {
-        64 range_end: Option<Vec<u8>>;
+        #[prost(bytes = "vec", optional, tag = 64)] range_end: Option<Vec<u8>>,
     }
     Operation {
-        1 range: Option<Range>;
+        #[prost(message, optional, tag = 1)] range: Option<Range>,
     }
     Txn {
-        1 compare: Vec<Compare>;
-        2 success: Vec<Operation>;
-        3 failure: Vec<Operation>;
+        #[prost(message, repeated, tag = 1)] compare: Vec<Compare>,
+        #[prost(message, repeated, tag = 2)] success: Vec<Operation>,
+        #[prost(message, repeated, tag = 3)] failure: Vec<Operation>,
     }
 }
 

@@ -6,7 +6,9 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::schema::{self, declare, oneof};
+use prost::bytes::Bytes;
+
+use super::encoding::declare;
 use crate::etcd::api::{
     CompareResult, CompareTarget, EventType, InvalidMessage, SortOrder, SortTarget, WatchFilter, message,
 };
@@ -18,10 +20,10 @@ pub(crate) trait Convert<P>: Sized {
     fn from_proto(proto: P) -> Result<Self, InvalidMessage>;
 }
 
-/// Declares messages that have the names and fields of the store's. Each field has its number.
+/// Declares messages that have the names and fields of the store's.
 macro_rules! messages {
-    ($($(#[$attribute:meta])* $name:ident { $($number:literal $field:ident: $type:ty;)* })+) => {$(
-        declare!($(#[$attribute])* $name { $($number $field: $type;)* });
+    ($($(#[$attribute:meta])* $name:ident { $(#[prost $form:tt] $field:ident: $type:ty,)* })+) => {$(
+        declare!($(#[$attribute])* $name { $(#[prost $form] $field: $type,)* });
 
         impl Convert<$name> for message::$name {
             fn to_proto(&self) -> $name {
@@ -39,168 +41,171 @@ macro_rules! messages {
 messages! {
     #[derive(Clone)]
     ResponseHeader {
-        1 cluster_id: u64;
-        2 member_id: u64;
-        3 revision: i64;
-        4 raft_term: u64;
+        #[prost(uint64, tag = 1)] cluster_id: u64,
+        #[prost(uint64, tag = 2)] member_id: u64,
+        #[prost(int64, tag = 3)] revision: i64,
+        #[prost(uint64, tag = 4)] raft_term: u64,
     }
     #[derive(Clone)]
     KeyValue {
-        1 key: Arc<[u8]>;
-        2 create_revision: i64;
-        3 mod_revision: i64;
-        4 version: i64;
-        5 value: Arc<[u8]>;
-        6 lease: i64;
+        #[prost(bytes = "bytes", tag = 1)] key: Bytes,
+        #[prost(int64, tag = 2)] create_revision: i64,
+        #[prost(int64, tag = 3)] mod_revision: i64,
+        #[prost(int64, tag = 4)] version: i64,
+        #[prost(bytes = "bytes", tag = 5)] value: Bytes,
+        #[prost(int64, tag = 6)] lease: i64,
     }
     Event {
-        1 kind: i32;
-        2 kv: Option<KeyValue>;
-        3 prev_kv: Option<KeyValue>;
+        #[prost(int32, tag = 1)] kind: i32,
+        #[prost(message, optional, tag = 2)] kv: Option<KeyValue>,
+        #[prost(message, optional, tag = 3)] prev_kv: Option<KeyValue>,
     }
     RangeRequest {
-        1 key: Vec<u8>;
-        2 range_end: Vec<u8>;
-        3 limit: i64;
-        4 revision: i64;
-        5 sort_order: i32;
-        6 sort_target: i32;
-        7 serializable: bool;
-        8 keys_only: bool;
-        9 count_only: bool;
-        10 min_mod_revision: i64;
-        11 max_mod_revision: i64;
-        12 min_create_revision: i64;
-        13 max_create_revision: i64;
+        #[prost(bytes = "vec", tag = 1)] key: Vec<u8>,
+        #[prost(bytes = "vec", tag = 2)] range_end: Vec<u8>,
+        #[prost(int64, tag = 3)] limit: i64,
+        #[prost(int64, tag = 4)] revision: i64,
+        #[prost(int32, tag = 5)] sort_order: i32,
+        #[prost(int32, tag = 6)] sort_target: i32,
+        #[prost(bool, tag = 7)] serializable: bool,
+        #[prost(bool, tag = 8)] keys_only: bool,
+        #[prost(bool, tag = 9)] count_only: bool,
+        #[prost(int64, tag = 10)] min_mod_revision: i64,
+        #[prost(int64, tag = 11)] max_mod_revision: i64,
+        #[prost(int64, tag = 12)] min_create_revision: i64,
+        #[prost(int64, tag = 13)] max_create_revision: i64,
     }
     RangeResponse {
-        1 header: Option<ResponseHeader>;
-        2 kvs: Vec<KeyValue>;
-        3 more: bool;
-        4 count: i64;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, repeated, tag = 2)] kvs: Vec<KeyValue>,
+        #[prost(bool, tag = 3)] more: bool,
+        #[prost(int64, tag = 4)] count: i64,
     }
     PutRequest {
-        1 key: Vec<u8>;
-        2 value: Vec<u8>;
-        3 lease: i64;
-        4 prev_kv: bool;
-        5 ignore_value: bool;
-        6 ignore_lease: bool;
+        #[prost(bytes = "vec", tag = 1)] key: Vec<u8>,
+        #[prost(bytes = "vec", tag = 2)] value: Vec<u8>,
+        #[prost(int64, tag = 3)] lease: i64,
+        #[prost(bool, tag = 4)] prev_kv: bool,
+        #[prost(bool, tag = 5)] ignore_value: bool,
+        #[prost(bool, tag = 6)] ignore_lease: bool,
     }
     PutResponse {
-        1 header: Option<ResponseHeader>;
-        2 prev_kv: Option<KeyValue>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, optional, tag = 2)] prev_kv: Option<KeyValue>,
     }
     DeleteRangeRequest {
-        1 key: Vec<u8>;
-        2 range_end: Vec<u8>;
-        3 prev_kv: bool;
+        #[prost(bytes = "vec", tag = 1)] key: Vec<u8>,
+        #[prost(bytes = "vec", tag = 2)] range_end: Vec<u8>,
+        #[prost(bool, tag = 3)] prev_kv: bool,
     }
     DeleteRangeResponse {
-        1 header: Option<ResponseHeader>;
-        2 deleted: i64;
-        3 prev_kvs: Vec<KeyValue>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(int64, tag = 2)] deleted: i64,
+        #[prost(message, repeated, tag = 3)] prev_kvs: Vec<KeyValue>,
     }
     TxnRequest {
-        1 compare: Vec<Compare>;
-        2 success: Vec<RequestOp>;
-        3 failure: Vec<RequestOp>;
+        #[prost(message, repeated, tag = 1)] compare: Vec<Compare>,
+        #[prost(message, repeated, tag = 2)] success: Vec<RequestOp>,
+        #[prost(message, repeated, tag = 3)] failure: Vec<RequestOp>,
     }
     TxnResponse {
-        1 header: Option<ResponseHeader>;
-        2 succeeded: bool;
-        3 responses: Vec<ResponseOp>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(bool, tag = 2)] succeeded: bool,
+        #[prost(message, repeated, tag = 3)] responses: Vec<ResponseOp>,
     }
     CompactionRequest {
-        1 revision: i64;
-        2 physical: bool;
+        #[prost(int64, tag = 1)] revision: i64,
+        #[prost(bool, tag = 2)] physical: bool,
     }
     CompactionResponse {
-        1 header: Option<ResponseHeader>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
     }
     HashKvRequest {
-        1 revision: i64;
+        #[prost(int64, tag = 1)] revision: i64,
     }
     HashKvResponse {
-        1 header: Option<ResponseHeader>;
-        2 hash: u32;
-        3 compact_revision: i64;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(uint32, tag = 2)] hash: u32,
+        #[prost(int64, tag = 3)] compact_revision: i64,
     }
     LeaseGrantRequest {
-        1 ttl: i64;
-        2 id: i64;
+        #[prost(int64, tag = 1)] ttl: i64,
+        #[prost(int64, tag = 2)] id: i64,
     }
     LeaseGrantResponse {
-        1 header: Option<ResponseHeader>;
-        2 id: i64;
-        3 ttl: i64;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(int64, tag = 2)] id: i64,
+        #[prost(int64, tag = 3)] ttl: i64,
     }
     LeaseRevokeRequest {
-        1 id: i64;
+        #[prost(int64, tag = 1)] id: i64,
     }
     LeaseRevokeResponse {
-        1 header: Option<ResponseHeader>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
     }
     LeaseKeepAliveRequest {
-        1 id: i64;
+        #[prost(int64, tag = 1)] id: i64,
     }
     LeaseKeepAliveResponse {
-        1 header: Option<ResponseHeader>;
-        2 id: i64;
-        3 ttl: i64;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(int64, tag = 2)] id: i64,
+        #[prost(int64, tag = 3)] ttl: i64,
     }
     LeaseTimeToLiveRequest {
-        1 id: i64;
-        2 keys: bool;
+        #[prost(int64, tag = 1)] id: i64,
+        #[prost(bool, tag = 2)] keys: bool,
     }
     LeaseTimeToLiveResponse {
-        1 header: Option<ResponseHeader>;
-        2 id: i64;
-        3 ttl: i64;
-        4 granted_ttl: i64;
-        5 keys: Vec<Vec<u8>>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(int64, tag = 2)] id: i64,
+        #[prost(int64, tag = 3)] ttl: i64,
+        #[prost(int64, tag = 4)] granted_ttl: i64,
+        #[prost(bytes = "vec", repeated, tag = 5)] keys: Vec<Vec<u8>>,
     }
     LeaseLeasesRequest {}
     LeaseStatus {
-        1 id: i64;
+        #[prost(int64, tag = 1)] id: i64,
     }
     LeaseLeasesResponse {
-        1 header: Option<ResponseHeader>;
-        2 leases: Vec<LeaseStatus>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, repeated, tag = 2)] leases: Vec<LeaseStatus>,
     }
     WatchCreateRequest {
-        1 key: Vec<u8>;
-        2 range_end: Vec<u8>;
-        3 start_revision: i64;
-        4 progress_notify: bool;
-        5 filters: Vec<i32>;
-        6 prev_kv: bool;
-        7 watch_id: i64;
-        8 fragment: bool;
+        #[prost(bytes = "vec", tag = 1)] key: Vec<u8>,
+        #[prost(bytes = "vec", tag = 2)] range_end: Vec<u8>,
+        #[prost(int64, tag = 3)] start_revision: i64,
+        #[prost(bool, tag = 4)] progress_notify: bool,
+        #[prost(int32, repeated, tag = 5)] filters: Vec<i32>,
+        #[prost(bool, tag = 6)] prev_kv: bool,
+        #[prost(int64, tag = 7)] watch_id: i64,
+        #[prost(bool, tag = 8)] fragment: bool,
     }
     WatchResponse {
-        1 header: Option<ResponseHeader>;
-        2 watch_id: i64;
-        3 created: bool;
-        4 canceled: bool;
-        5 compact_revision: i64;
-        6 cancel_reason: String;
-        7 fragment: bool;
-        11 events: Vec<Event>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(int64, tag = 2)] watch_id: i64,
+        #[prost(bool, tag = 3)] created: bool,
+        #[prost(bool, tag = 4)] canceled: bool,
+        #[prost(int64, tag = 5)] compact_revision: i64,
+        #[prost(string, tag = 6)] cancel_reason: String,
+        #[prost(bool, tag = 7)] fragment: bool,
+        #[prost(message, repeated, tag = 11)] events: Vec<Event>,
     }
     #[derive(Clone)]
     LeaderKey {
-        1 name: Vec<u8>;
-        2 key: Vec<u8>;
-        3 rev: i64;
-        4 lease: i64;
+        #[prost(bytes = "vec", tag = 1)] name: Vec<u8>,
+        #[prost(bytes = "vec", tag = 2)] key: Vec<u8>,
+        #[prost(int64, tag = 3)] rev: i64,
+        #[prost(int64, tag = 4)] lease: i64,
     }
 }
 
 declare! {
-    /// The field that etcd 3.6 added to `HashKVResponse`.
-    HashRevision {
-        4 hash_revision: i64;
+    /// `HashKVResponse` with the field that etcd 3.6 added.
+    HashKvRevisionResponse {
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(uint32, tag = 2)] hash: u32,
+        #[prost(int64, tag = 3)] compact_revision: i64,
+        #[prost(int64, tag = 4)] hash_revision: i64,
     }
 }
 
@@ -208,22 +213,26 @@ declare! {
 
 declare! {
     Compare {
-        1 result: i32;
-        2 target: i32;
-        3 key: Vec<u8>;
-        4..=8 operand: Option<Operand>;
-        64 range_end: Vec<u8>;
+        #[prost(int32, tag = 1)] result: i32,
+        #[prost(int32, tag = 2)] target: i32,
+        #[prost(bytes = "vec", tag = 3)] key: Vec<u8>,
+        #[prost(oneof = "Operand", tags = "4, 5, 6, 7, 8")] operand: Option<Operand>,
+        #[prost(bytes = "vec", tag = 64)] range_end: Vec<u8>,
     }
 }
 
-oneof! {
-    Operand {
-        4 Version(i64),
-        5 Create(i64),
-        6 Mod(i64),
-        7 Value(Vec<u8>),
-        8 Lease(i64),
-    }
+#[derive(prost::Oneof)]
+pub(crate) enum Operand {
+    #[prost(int64, tag = 4)]
+    Version(i64),
+    #[prost(int64, tag = 5)]
+    Create(i64),
+    #[prost(int64, tag = 6)]
+    Mod(i64),
+    #[prost(bytes = "vec", tag = 7)]
+    Value(Vec<u8>),
+    #[prost(int64, tag = 8)]
+    Lease(i64),
 }
 
 impl Convert<Compare> for message::Compare {
@@ -266,9 +275,13 @@ impl Convert<Compare> for message::Compare {
 
 /// Declares the operation of a transaction, or its result. The decoder's limit on nesting bounds the recursion.
 macro_rules! operations {
-    ($name:ident($oneof:ident) { $($number:literal $variant:ident($type:ident),)+ } else $missing:expr) => {
-        declare!($name { 1..=4 operation: Option<$oneof>; });
-        oneof!($oneof { $($number $variant(Box<$type>),)+ });
+    ($name:ident($oneof:ident = $path:tt) { $($number:tt $variant:ident($type:ident),)+ } else $missing:expr) => {
+        declare!($name { #[prost(oneof = $path, tags = "1, 2, 3, 4")] operation: Option<$oneof>, });
+
+        #[derive(prost::Oneof)]
+        pub(crate) enum $oneof {
+            $(#[prost(message, tag = $number)] $variant(Box<$type>),)+
+        }
 
         impl Convert<$name> for message::$name {
             #[allow(unreachable_patterns, reason = "only a request can be empty")]
@@ -291,7 +304,7 @@ macro_rules! operations {
 }
 
 operations! {
-    RequestOp(RequestKind) {
+    RequestOp(RequestKind = "RequestKind") {
         1 Range(RangeRequest),
         2 Put(PutRequest),
         3 DeleteRange(DeleteRangeRequest),
@@ -300,7 +313,7 @@ operations! {
 }
 
 operations! {
-    ResponseOp(ResponseKind) {
+    ResponseOp(ResponseKind = "ResponseKind") {
         1 Range(RangeResponse),
         2 Put(PutResponse),
         3 DeleteRange(DeleteRangeResponse),
@@ -310,20 +323,22 @@ operations! {
 
 declare! {
     WatchRequest {
-        1..=3 action: Option<WatchAction>;
+        #[prost(oneof = "WatchAction", tags = "1, 2, 3")] action: Option<WatchAction>,
     }
     WatchCancelRequest {
-        1 watch_id: i64;
+        #[prost(int64, tag = 1)] watch_id: i64,
     }
     WatchProgressRequest {}
 }
 
-oneof! {
-    WatchAction {
-        1 Create(WatchCreateRequest),
-        2 Cancel(WatchCancelRequest),
-        3 Progress(WatchProgressRequest),
-    }
+#[derive(prost::Oneof)]
+pub(crate) enum WatchAction {
+    #[prost(message, tag = 1)]
+    Create(WatchCreateRequest),
+    #[prost(message, tag = 2)]
+    Cancel(WatchCancelRequest),
+    #[prost(message, tag = 3)]
+    Progress(WatchProgressRequest),
 }
 
 // ---- fields
@@ -342,7 +357,17 @@ macro_rules! unchanged {
     )+};
 }
 
-unchanged!(bool, u32, i64, u64, String, Vec<u8>, Arc<[u8]>, Vec<Vec<u8>>);
+unchanged!(bool, u32, i64, u64, String, Vec<u8>, Vec<Vec<u8>>);
+
+impl Convert<Bytes> for Arc<[u8]> {
+    fn to_proto(&self) -> Bytes {
+        Bytes::from_owner(Arc::clone(self))
+    }
+
+    fn from_proto(bytes: Bytes) -> Result<Self, InvalidMessage> {
+        Ok(Self::from(&*bytes))
+    }
+}
 
 /// Converts enums by their variants' numbers. An unknown number is an error, unless a variant follows `else`.
 macro_rules! enums {

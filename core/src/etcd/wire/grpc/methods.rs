@@ -4,9 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use prost::Message;
+
 use super::encoding::{decode, encode};
 use super::messages::{self, Convert};
-use super::schema::Message;
 use super::transcoding::{self, Transcode};
 use crate::etcd::api::document::Json;
 use crate::etcd::api::{InvalidMessage, Request, Response};

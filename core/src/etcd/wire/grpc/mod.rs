@@ -3,7 +3,7 @@
 // Design decisions:
 // - A gRPC call reaches a server as a connection of its own, with frames. So a gateway, a world and their bindings have
 //   no further inputs, and scripts record calls like any other bytes.
-// - The messages are declared in Rust, so no build needs `protoc` or a derive macro. Those of Auth, Cluster,
+// - The messages are declared in Rust, so no build needs `protoc`. Those of Auth, Cluster,
 //   Maintenance, Lock and Election are converted to the gateway's JSON, which the proxy forwards.
 
 pub(crate) mod empty_end;
@@ -12,5 +12,4 @@ pub(crate) mod frame;
 pub(crate) mod gzip;
 pub(crate) mod messages;
 pub(crate) mod methods;
-pub(crate) mod schema;
 pub(crate) mod transcoding;

@@ -4,8 +4,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use prost::Message;
+
+use super::encoding::declare;
 use super::messages::{Convert, KeyValue, LeaderKey, ResponseHeader};
-use super::schema::{self, Message, declare};
 use crate::etcd::api::document::Json;
 use crate::etcd::api::{InvalidMessage, message};
 use crate::etcd::wire::fields::Fields;
@@ -24,13 +26,13 @@ trait Field: Sized {
     fn read(json: Json<'_>, name: &str) -> Result<Self, InvalidMessage>;
 }
 
-/// Declares messages. Each field has its number, then its JSON name if that differs, and for an enum the names of its
+/// Declares messages. A field is followed by its JSON name if that differs, and for an enum the names of its
 /// variants. Methods whose messages have the same fields share one declaration.
 macro_rules! messages {
     ($($(#[$doc:meta])* $name:ident {
-        $($number:literal $field:ident: $type:ty $(= $json:literal)? $(=> $variants:expr)?;)*
+        $(#[prost $form:tt] $field:ident: $type:ty $(= $json:literal)? $(=> $variants:expr)?,)*
     })+) => {$(
-        declare!($(#[$doc])* $name { $($number $field: $type;)* });
+        declare!($(#[$doc])* $name { $(#[prost $form] $field: $type,)* });
 
         impl Transcode for $name {
             fn to_json(&self) -> Fields {
@@ -55,185 +57,185 @@ messages! {
     Empty {}
     /// Every response that has only a header.
     HeaderResponse {
-        1 header: Option<ResponseHeader>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
     }
     NameRequest {
-        1 name: String;
+        #[prost(string, tag = 1)] name: String,
     }
     RoleRequest {
-        1 role: String;
+        #[prost(string, tag = 1)] role: String,
     }
     PasswordRequest {
-        1 name: String;
-        2 password: String;
+        #[prost(string, tag = 1)] name: String,
+        #[prost(string, tag = 2)] password: String,
     }
     AuthenticateResponse {
-        1 header: Option<ResponseHeader>;
-        2 token: String;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(string, tag = 2)] token: String,
     }
     AuthStatusResponse {
-        1 header: Option<ResponseHeader>;
-        2 enabled: bool;
-        3 auth_revision: u64 = "authRevision";
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(bool, tag = 2)] enabled: bool,
+        #[prost(uint64, tag = 3)] auth_revision: u64 = "authRevision",
     }
     UserAddOptions {
-        1 no_password: bool;
+        #[prost(bool, tag = 1)] no_password: bool,
     }
     UserAddRequest {
-        1 name: String;
-        2 password: String;
-        3 options: Option<UserAddOptions>;
+        #[prost(string, tag = 1)] name: String,
+        #[prost(string, tag = 2)] password: String,
+        #[prost(message, optional, tag = 3)] options: Option<UserAddOptions>,
     }
     UserGrantRoleRequest {
-        1 user: String;
-        2 role: String;
+        #[prost(string, tag = 1)] user: String,
+        #[prost(string, tag = 2)] role: String,
     }
     UserRevokeRoleRequest {
-        1 name: String;
-        2 role: String;
+        #[prost(string, tag = 1)] name: String,
+        #[prost(string, tag = 2)] role: String,
     }
     UsersResponse {
-        1 header: Option<ResponseHeader>;
-        2 users: Vec<String>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(string, repeated, tag = 2)] users: Vec<String>,
     }
     RolesResponse {
-        1 header: Option<ResponseHeader>;
-        2 roles: Vec<String>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(string, repeated, tag = 2)] roles: Vec<String>,
     }
     Permission {
-        1 kind: i32 = "permType" => ["READ", "WRITE", "READWRITE"];
-        2 key: Vec<u8>;
-        3 range_end: Vec<u8>;
+        #[prost(int32, tag = 1)] kind: i32 = "permType" => ["READ", "WRITE", "READWRITE"],
+        #[prost(bytes = "vec", tag = 2)] key: Vec<u8>,
+        #[prost(bytes = "vec", tag = 3)] range_end: Vec<u8>,
     }
     RoleGetResponse {
-        1 header: Option<ResponseHeader>;
-        2 perm: Vec<Permission>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, repeated, tag = 2)] perm: Vec<Permission>,
     }
     RoleGrantPermissionRequest {
-        1 name: String;
-        2 perm: Option<Permission>;
+        #[prost(string, tag = 1)] name: String,
+        #[prost(message, optional, tag = 2)] perm: Option<Permission>,
     }
     RoleRevokePermissionRequest {
-        1 role: String;
-        2 key: Vec<u8>;
-        3 range_end: Vec<u8>;
+        #[prost(string, tag = 1)] role: String,
+        #[prost(bytes = "vec", tag = 2)] key: Vec<u8>,
+        #[prost(bytes = "vec", tag = 3)] range_end: Vec<u8>,
     }
     Member {
-        1 id: u64 = "ID";
-        2 name: String;
-        3 peer_urls: Vec<String> = "peerURLs";
-        4 client_urls: Vec<String> = "clientURLs";
-        5 is_learner: bool = "isLearner";
+        #[prost(uint64, tag = 1)] id: u64 = "ID",
+        #[prost(string, tag = 2)] name: String,
+        #[prost(string, repeated, tag = 3)] peer_urls: Vec<String> = "peerURLs",
+        #[prost(string, repeated, tag = 4)] client_urls: Vec<String> = "clientURLs",
+        #[prost(bool, tag = 5)] is_learner: bool = "isLearner",
     }
     MemberAddRequest {
-        1 peer_urls: Vec<String> = "peerURLs";
-        2 is_learner: bool = "isLearner";
+        #[prost(string, repeated, tag = 1)] peer_urls: Vec<String> = "peerURLs",
+        #[prost(bool, tag = 2)] is_learner: bool = "isLearner",
     }
     MemberAddResponse {
-        1 header: Option<ResponseHeader>;
-        2 member: Option<Member>;
-        3 members: Vec<Member>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, optional, tag = 2)] member: Option<Member>,
+        #[prost(message, repeated, tag = 3)] members: Vec<Member>,
     }
     MemberIdRequest {
-        1 id: u64 = "ID";
+        #[prost(uint64, tag = 1)] id: u64 = "ID",
     }
     MemberUpdateRequest {
-        1 id: u64 = "ID";
-        2 peer_urls: Vec<String> = "peerURLs";
+        #[prost(uint64, tag = 1)] id: u64 = "ID",
+        #[prost(string, repeated, tag = 2)] peer_urls: Vec<String> = "peerURLs",
     }
     MemberListRequest {
-        1 linearizable: bool;
+        #[prost(bool, tag = 1)] linearizable: bool,
     }
     MembersResponse {
-        1 header: Option<ResponseHeader>;
-        2 members: Vec<Member>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, repeated, tag = 2)] members: Vec<Member>,
     }
     AlarmRequest {
-        1 action: i32 => ["GET", "ACTIVATE", "DEACTIVATE"];
-        2 member_id: u64 = "memberID";
-        3 alarm: i32 => ["NONE", "NOSPACE", "CORRUPT"];
+        #[prost(int32, tag = 1)] action: i32 => ["GET", "ACTIVATE", "DEACTIVATE"],
+        #[prost(uint64, tag = 2)] member_id: u64 = "memberID",
+        #[prost(int32, tag = 3)] alarm: i32 => ["NONE", "NOSPACE", "CORRUPT"],
     }
     AlarmMember {
-        1 member_id: u64 = "memberID";
-        2 alarm: i32 => ["NONE", "NOSPACE", "CORRUPT"];
+        #[prost(uint64, tag = 1)] member_id: u64 = "memberID",
+        #[prost(int32, tag = 2)] alarm: i32 => ["NONE", "NOSPACE", "CORRUPT"],
     }
     AlarmResponse {
-        1 header: Option<ResponseHeader>;
-        2 alarms: Vec<AlarmMember>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, repeated, tag = 2)] alarms: Vec<AlarmMember>,
     }
     StatusResponse {
-        1 header: Option<ResponseHeader>;
-        2 version: String;
-        3 db_size: i64 = "dbSize";
-        4 leader: u64;
-        5 raft_index: u64 = "raftIndex";
-        6 raft_term: u64 = "raftTerm";
-        7 raft_applied_index: u64 = "raftAppliedIndex";
-        8 errors: Vec<String>;
-        9 db_size_in_use: i64 = "dbSizeInUse";
-        10 is_learner: bool = "isLearner";
-        11 storage_version: String = "storageVersion";
-        12 db_size_quota: i64 = "dbSizeQuota";
-        13 downgrade_info: Option<DowngradeInfo> = "downgradeInfo";
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(string, tag = 2)] version: String,
+        #[prost(int64, tag = 3)] db_size: i64 = "dbSize",
+        #[prost(uint64, tag = 4)] leader: u64,
+        #[prost(uint64, tag = 5)] raft_index: u64 = "raftIndex",
+        #[prost(uint64, tag = 6)] raft_term: u64 = "raftTerm",
+        #[prost(uint64, tag = 7)] raft_applied_index: u64 = "raftAppliedIndex",
+        #[prost(string, repeated, tag = 8)] errors: Vec<String>,
+        #[prost(int64, tag = 9)] db_size_in_use: i64 = "dbSizeInUse",
+        #[prost(bool, tag = 10)] is_learner: bool = "isLearner",
+        #[prost(string, tag = 11)] storage_version: String = "storageVersion",
+        #[prost(int64, tag = 12)] db_size_quota: i64 = "dbSizeQuota",
+        #[prost(message, optional, tag = 13)] downgrade_info: Option<DowngradeInfo> = "downgradeInfo",
     }
     DowngradeInfo {
-        1 enabled: bool;
-        2 target_version: String = "targetVersion";
+        #[prost(bool, tag = 1)] enabled: bool,
+        #[prost(string, tag = 2)] target_version: String = "targetVersion",
     }
     HashResponse {
-        1 header: Option<ResponseHeader>;
-        2 hash: u32;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(uint32, tag = 2)] hash: u32,
     }
     SnapshotResponse {
-        1 header: Option<ResponseHeader>;
-        2 remaining_bytes: u64;
-        3 blob: Vec<u8>;
-        4 version: String;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(uint64, tag = 2)] remaining_bytes: u64,
+        #[prost(bytes = "vec", tag = 3)] blob: Vec<u8>,
+        #[prost(string, tag = 4)] version: String,
     }
     MoveLeaderRequest {
-        1 target_id: u64 = "targetID";
+        #[prost(uint64, tag = 1)] target_id: u64 = "targetID",
     }
     DowngradeRequest {
-        1 action: i32 => ["VALIDATE", "ENABLE", "CANCEL"];
-        2 version: String;
+        #[prost(int32, tag = 1)] action: i32 => ["VALIDATE", "ENABLE", "CANCEL"],
+        #[prost(string, tag = 2)] version: String,
     }
     DowngradeResponse {
-        1 header: Option<ResponseHeader>;
-        2 version: String;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(string, tag = 2)] version: String,
     }
     LockRequest {
-        1 name: Vec<u8>;
-        2 lease: i64;
+        #[prost(bytes = "vec", tag = 1)] name: Vec<u8>,
+        #[prost(int64, tag = 2)] lease: i64,
     }
     LockResponse {
-        1 header: Option<ResponseHeader>;
-        2 key: Vec<u8>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(bytes = "vec", tag = 2)] key: Vec<u8>,
     }
     UnlockRequest {
-        1 key: Vec<u8>;
+        #[prost(bytes = "vec", tag = 1)] key: Vec<u8>,
     }
     CampaignRequest {
-        1 name: Vec<u8>;
-        2 lease: i64;
-        3 value: Vec<u8>;
+        #[prost(bytes = "vec", tag = 1)] name: Vec<u8>,
+        #[prost(int64, tag = 2)] lease: i64,
+        #[prost(bytes = "vec", tag = 3)] value: Vec<u8>,
     }
     CampaignResponse {
-        1 header: Option<ResponseHeader>;
-        2 leader: Option<LeaderKey>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, optional, tag = 2)] leader: Option<LeaderKey>,
     }
     ProclaimRequest {
-        1 leader: Option<LeaderKey>;
-        2 value: Vec<u8>;
+        #[prost(message, optional, tag = 1)] leader: Option<LeaderKey>,
+        #[prost(bytes = "vec", tag = 2)] value: Vec<u8>,
     }
     LeaderRequest {
-        1 name: Vec<u8>;
+        #[prost(bytes = "vec", tag = 1)] name: Vec<u8>,
     }
     LeaderResponse {
-        1 header: Option<ResponseHeader>;
-        2 kv: Option<KeyValue>;
+        #[prost(message, optional, tag = 1)] header: Option<ResponseHeader>,
+        #[prost(message, optional, tag = 2)] kv: Option<KeyValue>,
     }
     ResignRequest {
-        1 leader: Option<LeaderKey>;
+        #[prost(message, optional, tag = 1)] leader: Option<LeaderKey>,
     }
 }
 

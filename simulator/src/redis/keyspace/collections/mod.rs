@@ -8,4 +8,4 @@ mod sequence;
 mod sorted_map;
 
 pub(super) use sequence::Sequence;
-pub(super) use sorted_map::SortedMap;
+pub(super) use sorted_map::BTreeMap;

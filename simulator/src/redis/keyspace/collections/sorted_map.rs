@@ -11,9 +11,9 @@ use super::Sequence;
 /// A map, or a set if `V` is `()`. It dereferences to its entries in the order of their keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
-pub(in crate::redis::keyspace) struct SortedMap<K, V = ()>(Sequence<(K, V)>);
+pub(in crate::redis::keyspace) struct BTreeMap<K, V = ()>(Sequence<(K, V)>);
 
-impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
+impl<K: Ord + Clone, V: Clone> BTreeMap<K, V> {
     /// Returns the value that was replaced.
     pub(crate) fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.search(&key) {
@@ -77,13 +77,13 @@ impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
     }
 }
 
-impl<K, V> Default for SortedMap<K, V> {
+impl<K, V> Default for BTreeMap<K, V> {
     fn default() -> Self {
         Self(Sequence::default())
     }
 }
 
-impl<K, V> Deref for SortedMap<K, V> {
+impl<K, V> Deref for BTreeMap<K, V> {
     type Target = Sequence<(K, V)>;
 
     fn deref(&self) -> &Self::Target {
@@ -91,7 +91,7 @@ impl<K, V> Deref for SortedMap<K, V> {
     }
 }
 
-impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for SortedMap<K, V> {
+impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for BTreeMap<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
         let mut map = Self::default();
         for (key, value) in entries {
@@ -101,7 +101,7 @@ impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for SortedMap<K, V> {
     }
 }
 
-impl<'de, K: Ord + Clone + Deserialize<'de>, V: Clone + Deserialize<'de>> Deserialize<'de> for SortedMap<K, V> {
+impl<'de, K: Ord + Clone + Deserialize<'de>, V: Clone + Deserialize<'de>> Deserialize<'de> for BTreeMap<K, V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         Vec::deserialize(deserializer).map(Self::from_iter)
     }

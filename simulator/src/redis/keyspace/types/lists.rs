@@ -3,7 +3,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
 use quorate::resp::Value;
 
 use crate::redis::keyspace::convert::*;
@@ -91,7 +90,7 @@ pub(crate) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
             let limit = int(limit)?;
             let most = zero_as_unlimited(saturate(limit.saturating_abs()));
             let mut found = Vec::from_iter(find(list?, value, limit >= 0, usize::MAX).take(most));
-            found.shared_sort();
+            found.sort();
             let list = db.open::<List>(key)?;
             let removed = found.iter().rev().filter_map(|index| list.remove(*index)).count();
             db.changes(removed)

@@ -1,9 +1,9 @@
 //! Sets (`t_set.c`).
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::{SharedSort, SortedSet};
 use quorate::resp::Value;
 
 use crate::redis::keyspace::convert::*;
@@ -75,10 +75,10 @@ fn combine(db: &Db<'_>, name: &str, keys: &[&[u8]], limit: usize) -> Result<Vec<
     let mut sets = sets.collect::<Result<Vec<&Set>, &str>>()?;
     let intersects = name.starts_with("sinter");
     if name.starts_with("sunion") {
-        let members = SortedSet::from_iter(sets.iter().flat_map(|set| set.keys()));
+        let members = BTreeSet::from_iter(sets.iter().flat_map(|set| set.keys()));
         return Ok(members.into_iter().cloned().collect());
     } else if intersects {
-        sets.shared_sort_by_key(|set| set.len());
+        sets.sort_by_key(|set| set.len());
     }
     let (first, others) = sets.split_first().ok_or(SYNTAX)?;
     let is_kept = |member: &&Item| others.iter().all(|set| set.contains(*member) == intersects);

@@ -4,11 +4,11 @@ pub(crate) mod auth;
 mod permissions;
 pub(crate) mod user;
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::resp::Value;
 
 use super::Redis;
@@ -25,7 +25,7 @@ use user::{User, has_space};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Users {
     /// The default user is here only once it has rules.
-    by_name: SortedMap<Vec<u8>, User>,
+    by_name: BTreeMap<Vec<u8>, User>,
     /// Whether a user was ever set.
     pub(super) are_in_use: bool,
 }
@@ -109,7 +109,7 @@ impl CommandContext<'_, '_> {
         Ok(bulk(&String::from_iter(digits)))
     }
 
-    fn users(&self) -> Result<SortedMap<Vec<u8>, User>, &'static str> {
+    fn users(&self) -> Result<BTreeMap<Vec<u8>, User>, &'static str> {
         let mut users = self.redis.running()?.admin.users.by_name.clone();
         users.extend(self.redis.user(DEFAULT_USER).map(|user| (DEFAULT_USER.into(), user)));
         Ok(users)

@@ -1,10 +1,10 @@
 //! Executes the commands of simulated clients, sentinels and operators.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedSet;
 use quorate::replication::{Access, Error as ReplicationError, Refusal};
 use quorate::resp::{Bytes, Decoder, Value};
 
@@ -221,7 +221,7 @@ impl Redis {
     pub(crate) fn drop_keys(&mut self, wanted: impl Fn(&[u8]) -> bool, now: Time, effects: &mut Effects) {
         let keys: Vec<Bytes> = self.data.keys().filter(|key| wanted(key)).map(Bytes::from).collect();
         // Writes know their keys only as text, which has another slot if the key is not UTF-8.
-        let names = SortedSet::from_iter(keys.iter().map(|key| text(key)));
+        let names = BTreeSet::from_iter(keys.iter().map(|key| text(key)));
         let writes = self
             .data
             .writes()

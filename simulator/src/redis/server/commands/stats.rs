@@ -1,12 +1,11 @@
 //! Statistics of guests' commands, and the slow log (`slowlog.c`). In simulated time, only `DEBUG SLEEP` takes any.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::cluster::{CommandFlag, CommandInfo};
-use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Value};
 
 use super::catalog::find_command;
@@ -40,9 +39,9 @@ pub(crate) struct Counters {
     pub(crate) expired_keys: u64,
     pub(super) hits: u64,
     pub(super) misses: u64,
-    pub(crate) commands: SortedMap<&'static str, Calls>,
+    pub(crate) commands: BTreeMap<&'static str, Calls>,
     /// The number of error replies, by code.
-    pub(crate) errors: SortedMap<String, u64>,
+    pub(crate) errors: BTreeMap<String, u64>,
 }
 
 /// The statistics of one command.

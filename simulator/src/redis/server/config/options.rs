@@ -1,12 +1,12 @@
 //! `CONFIG` for guests (`config.c`). It changes the options that the simulated server acts on. Any other option can
 //! only be set to the value that it has.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use quorate::collections::SortedMap;
 use quorate::replication::Config as ServerConfig;
 use quorate::resp::{Bytes, Value};
 use quorate::text::glob;
@@ -27,7 +27,7 @@ const MAX_INT: i64 = i32::MAX as i64;
 const MIN_BACKLOG: u64 = 16 << 10;
 
 /// Values by option name, as given to `CONFIG SET`.
-pub(crate) type Changes = SortedMap<&'static str, Bytes>;
+pub(crate) type Changes = BTreeMap<&'static str, Bytes>;
 
 /// The options that are not replication settings.
 #[derive(Clone, Debug)]
@@ -149,7 +149,7 @@ impl CommandContext<'_, '_> {
     }
 
     fn get_options(&self, patterns: &[&[u8]]) -> CommandResult {
-        let mut found = SortedMap::new();
+        let mut found = BTreeMap::new();
         for pattern in patterns {
             let (lower, is_name) = (
                 pattern.to_ascii_lowercase(),

@@ -2,13 +2,13 @@
 
 pub(crate) mod notifications;
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use quorate::cluster::bus::NodeId;
 use quorate::cluster::key_slot;
 use quorate::cluster::node::Node;
-use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::resp::Value;
 use quorate::text::glob;
 
@@ -36,9 +36,9 @@ pub(crate) enum Subscription {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Subscribers {
     /// For each kind of subscription, the connections by channel or pattern.
-    connections: [SortedMap<Vec<u8>, SortedSet<u64>>; 3],
+    connections: [BTreeMap<Vec<u8>, BTreeSet<u64>>; 3],
     /// In a cluster, the last known owner of each slot in which a guest has subscribed to a shard channel.
-    owners: SortedMap<u16, Option<NodeId>>,
+    owners: BTreeMap<u16, Option<NodeId>>,
     pub(super) slots_may_have_moved: bool,
 }
 
@@ -90,7 +90,7 @@ impl Process {
             }
         }
         // Each send draws a random latency, so saved runs depend on this order.
-        receivers.shared_sort_by_key(|&(connection, pattern)| (connection != sender, connection, pattern));
+        receivers.sort_by_key(|&(connection, pattern)| (connection != sender, connection, pattern));
         for &(connection, pattern) in &receivers {
             let parts: &[&[u8]] = match (kind, pattern) {
                 (_, Some(pattern)) => &[b"pmessage", pattern, channel, message],
@@ -116,7 +116,7 @@ impl Process {
         if !core::mem::take(&mut self.subscribers.slots_may_have_moved) {
             return;
         }
-        let mut moved = SortedSet::new();
+        let mut moved = BTreeSet::new();
         self.subscribers.owners.retain(|slot, owner| {
             let before = core::mem::replace(owner, node.owner(*slot));
             let stays = *owner == before || *owner == Some(node.id());
@@ -144,7 +144,7 @@ impl Process {
     }
 
     /// Returns the channels or patterns that have subscribers.
-    pub(super) fn channels(&self, kind: Subscription) -> SortedSet<&[u8]> {
+    pub(super) fn channels(&self, kind: Subscription) -> BTreeSet<&[u8]> {
         let of_guests = self.subscribers.connections[kind as usize].keys().map(Vec::as_slice);
         let hello = (self.count_sentinels(kind, HELLO_CHANNEL) > 0).then_some(HELLO_CHANNEL);
         of_guests.chain(hello).collect()
@@ -165,7 +165,7 @@ impl Session {
 
     /// Returns the message that confirms a change. It counts shard channels apart from the other two kinds.
     fn confirmation(&self, name: &str, kind: Subscription, channel: Value) -> Value {
-        let [channels, patterns, shard_channels] = self.subscribed.each_ref().map(SortedSet::len);
+        let [channels, patterns, shard_channels] = self.subscribed.each_ref().map(BTreeSet::len);
         let remaining = match kind {
             Subscription::Shard => shard_channels,
             _ => channels + patterns,

@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
 use quorate::resp::Value;
 
 use super::clients::{Client, ClientType, client_id};
@@ -100,7 +99,7 @@ impl CommandContext<'_, '_> {
         let inbound = process.peers.iter();
         let inbound = inbound.map(|(number, peer)| self.inbound(process, *number, peer));
         let mut all = Vec::from_iter(inbound.chain(master));
-        all.shared_sort_by_key(|connection| connection.client.connected_at);
+        all.sort_by_key(|connection| connection.client.connected_at);
         Ok(all)
     }
 

@@ -4,11 +4,11 @@
 //! A waiting command is retried when a guest changes one of its keys, when its timeout is due, and after any input that
 //! does not come from a guest. The last rule covers replication, role changes and slot moves.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Unbounded};
 
 use quorate::cluster::{CommandFlag, CommandInfo};
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::resp::Bytes;
 
 use crate::base::time::Time;
@@ -27,11 +27,11 @@ const NOT_BLOCKED: Time = Time::MAX;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Schedule {
     /// The connections whose first command may be able to run.
-    ready: SortedSet<Turn>,
-    waiters: SortedMap<u64, Waiter>,
+    ready: BTreeSet<Turn>,
+    waiters: BTreeMap<u64, Waiter>,
     /// The waiters for each key, in any database.
-    by_key: SortedMap<Vec<u8>, SortedSet<Turn>>,
-    deadlines: SortedSet<(Time, Turn)>,
+    by_key: BTreeMap<Vec<u8>, BTreeSet<Turn>>,
+    deadlines: BTreeSet<(Time, Turn)>,
     /// The awaited keys that the running command has changed, and whether it may affect all waiters.
     changed_keys: Vec<Vec<u8>>,
     affects_all: bool,

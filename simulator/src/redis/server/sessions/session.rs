@@ -1,13 +1,12 @@
 //! The server's side of a guest connection: command order, transactions and blocking (`processCommand`, `multi.c`,
 //! `blocked.c`).
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::cluster::{CommandFlag, CommandInfo};
-use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::Access;
 use quorate::resp::{Bytes, Value};
 
@@ -34,11 +33,11 @@ pub(crate) struct Session {
     pub(crate) asking: bool,
     pub(crate) readonly: bool,
     /// The subscribed channels, patterns and shard channels, in that order.
-    pub(crate) subscribed: [SortedSet<Vec<u8>>; 3],
+    pub(crate) subscribed: [BTreeSet<Vec<u8>>; 3],
     /// The commands queued since `MULTI`, and whether any was rejected.
     pub(crate) queued: Option<(Vec<Vec<Bytes>>, bool)>,
     /// The watched keys with their databases, and whether each existed at `WATCH`.
-    pub(crate) watched: SortedMap<(u8, Vec<u8>), bool>,
+    pub(crate) watched: BTreeMap<(u8, Vec<u8>), bool>,
     pub(crate) is_touched: bool,
     /// The time since which the first command has been blocked.
     pub(crate) blocked: Option<Time>,
@@ -278,7 +277,7 @@ impl CommandContext<'_, '_> {
     }
 
     pub(crate) fn end_transaction(&mut self) -> (Vec<Vec<Bytes>>, bool) {
-        self.session.watched = SortedMap::new();
+        self.session.watched = BTreeMap::new();
         self.session.is_touched = false;
         self.session.queued.take().unwrap_or_default()
     }

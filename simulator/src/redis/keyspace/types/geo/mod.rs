@@ -12,12 +12,12 @@ use quorate::resp::Value;
 use super::sorted_sets;
 use crate::redis::keyspace::convert::*;
 use crate::redis::keyspace::doubles::format_decimal;
-use crate::redis::keyspace::{CommandResult, Db, SortedSet};
+use crate::redis::keyspace::{BTreeSet, CommandResult, Db};
 use geohash::Point;
 
 pub(crate) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<Value>, String> {
     let [key, args @ ..] = all else { return Ok(None) };
-    let set = db.get::<SortedSet>(key);
+    let set = db.get::<BTreeSet>(key);
     Ok(Some(match (name, args) {
         ("geoadd", words) => add_points(db, key, words)?,
         ("geopos", members) => {
@@ -65,7 +65,7 @@ fn add_points(db: &mut Db<'_>, key: &[u8], words: &[&[u8]]) -> CommandResult {
     sorted_sets::add_members(db, key, &Vec::from_iter(options.iter().copied().chain(pairs)))
 }
 
-fn point_of(set: Option<&SortedSet>, member: &[u8]) -> Option<Point> {
+fn point_of(set: Option<&BTreeSet>, member: &[u8]) -> Option<Point> {
     set?.get(member).map(Point::of_score)
 }
 

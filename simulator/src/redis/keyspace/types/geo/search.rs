@@ -4,17 +4,16 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SharedSort;
 use quorate::resp::Value;
 
 use super::geohash::{Point, Shape};
 use super::{coordinates, distance, parse_point, parse_unit, point_of};
 use crate::redis::keyspace::convert::*;
-use crate::redis::keyspace::{CommandResult, Db, Item, SortedSet};
+use crate::redis::keyspace::{BTreeSet, CommandResult, Db, Item};
 
 /// Executes a search in `key`. `target` is the destination of `GEOSEARCHSTORE`, and `args` follow the keys.
 pub(super) fn run(db: &mut Db<'_>, name: &str, key: &[u8], target: Option<&[u8]>, args: &[&[u8]]) -> CommandResult {
-    let set = db.get::<SortedSet>(key)?;
+    let set = db.get::<BTreeSet>(key)?;
     let search = Search::parse(name, set, target, args)?;
     let found = search.find(set);
     let Some(target) = search.target else {
@@ -27,7 +26,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, key: &[u8], target: Option<&[u8]>
             found.score
         }
     };
-    let set = SortedSet::from_iter(found.iter().map(|found| (score(found), found.member.clone())));
+    let set = BTreeSet::from_iter(found.iter().map(|found| (score(found), found.member.clone())));
     Ok(db.store(target, set.len(), set))
 }
 
@@ -53,7 +52,7 @@ struct Found {
 }
 
 impl<'a> Search<'a> {
-    fn parse(name: &str, set: Option<&SortedSet>, target: Option<&'a [u8]>, args: &[&'a [u8]]) -> Result<Self, String> {
+    fn parse(name: &str, set: Option<&BTreeSet>, target: Option<&'a [u8]>, args: &[&'a [u8]]) -> Result<Self, String> {
         let mut search = Self {
             target,
             ..Self::default()
@@ -79,7 +78,7 @@ impl<'a> Search<'a> {
         Ok(search)
     }
 
-    fn parse_options(&mut self, name: &str, set: Option<&SortedSet>, mut words: &[&'a [u8]]) -> Result<(), String> {
+    fn parse_options(&mut self, name: &str, set: Option<&BTreeSet>, mut words: &[&'a [u8]]) -> Result<(), String> {
         let (is_search, may_store) = (
             name.starts_with("geosearch"),
             matches!(name, "georadius" | "georadiusbymember"),
@@ -153,7 +152,7 @@ impl<'a> Search<'a> {
         self.with_distance || self.with_hash || self.with_coordinates
     }
 
-    fn find(&self, set: Option<&SortedSet>) -> Vec<Found> {
+    fn find(&self, set: Option<&BTreeSet>) -> Vec<Found> {
         let (Some(set), Some(centre), Some((shape, unit))) = (set, self.centre, self.area) else {
             return Vec::new();
         };
@@ -172,7 +171,7 @@ impl<'a> Search<'a> {
         // A count without `ANY` asks for the nearest.
         if let Some(descending) = self.descending.or((self.limit.is_some() && !self.any).then_some(false)) {
             let sign = if descending { -1.0 } else { 1.0 };
-            found.shared_sort_by(|a, b| (sign * a.distance).total_cmp(&(sign * b.distance)));
+            found.sort_by(|a, b| (sign * a.distance).total_cmp(&(sign * b.distance)));
         }
         found.truncate(limit);
         found
@@ -194,7 +193,7 @@ impl<'a> Search<'a> {
 }
 
 /// Returns a member's position, or any position if the key does not exist.
-fn locate(set: Option<&SortedSet>, member: &[u8]) -> Result<Point, &'static str> {
+fn locate(set: Option<&BTreeSet>, member: &[u8]) -> Result<Point, &'static str> {
     let point = point_of(set, member).or(set.is_none().then(Point::default));
     point.ok_or("ERR could not decode requested zset member")
 }

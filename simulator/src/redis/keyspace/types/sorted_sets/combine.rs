@@ -1,13 +1,12 @@
 //! Unions, intersections and differences of sorted sets. A plain set counts as one whose scores are 1.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::{SharedSort, SortedMap};
-
-use super::{Member, SortedSet, members_reply};
+use super::{BTreeSet, Member, members_reply};
 use crate::redis::keyspace::convert::*;
 use crate::redis::keyspace::{CommandResult, Db, Item, Object, WRONG_TYPE};
 
@@ -16,7 +15,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, target: Option<&[u8]>, args: &[&[
     let mut request = Request::parse(db, name, args)?;
     if !name.starts_with("zdiff") {
         // Redis adds scores in this order, which decides their rounding.
-        request.sources.shared_sort_by_key(Source::len);
+        request.sources.sort_by_key(Source::len);
     }
     let mut members = match name {
         "zunion" | "zunionstore" => request.union(),
@@ -24,9 +23,9 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, target: Option<&[u8]>, args: &[&[
         _ => request.intersection(),
     };
     // Adding zero makes -0 equal to 0.
-    members.shared_sort_by(|(a, first), (b, second)| (a + 0.0).total_cmp(&(b + 0.0)).then_with(|| first.cmp(second)));
+    members.sort_by(|(a, first), (b, second)| (a + 0.0).total_cmp(&(b + 0.0)).then_with(|| first.cmp(second)));
     Ok(match target {
-        Some(key) => db.store(key, members.len(), SortedSet::from_iter(members)),
+        Some(key) => db.store(key, members.len(), BTreeSet::from_iter(members)),
         None if name == "zintercard" => count(members.len()),
         None => members_reply(db, &members, request.with_scores),
     })
@@ -80,7 +79,7 @@ impl<'a> Request<'a> {
     }
 
     fn union(&self) -> Vec<Member> {
-        let mut scores = SortedMap::new();
+        let mut scores = BTreeMap::new();
         for (score, member) in self.sources.iter().flat_map(Source::members) {
             match scores.get_mut(member) {
                 Some(total) => *total = (self.aggregate)(*total, score),
@@ -116,7 +115,7 @@ struct Source<'a> {
 impl<'a> Source<'a> {
     fn open(db: &'a Db<'_>, key: &[u8]) -> Result<Self, &'static str> {
         match db.entry(key).map(|entry| &*entry.object) {
-            object @ (None | Some(Object::Set(_) | Object::SortedSet(_))) => Ok(Self { object, weight: 1.0 }),
+            object @ (None | Some(Object::Set(_) | Object::BTreeSet(_))) => Ok(Self { object, weight: 1.0 }),
             _ => Err(WRONG_TYPE),
         }
     }
@@ -124,7 +123,7 @@ impl<'a> Source<'a> {
     fn len(&self) -> usize {
         match self.object {
             Some(Object::Set(set)) => set.len(),
-            Some(Object::SortedSet(set)) => set.len(),
+            Some(Object::BTreeSet(set)) => set.len(),
             _ => 0,
         }
     }
@@ -133,7 +132,7 @@ impl<'a> Source<'a> {
     fn get(&self, member: &[u8]) -> Option<f64> {
         match self.object? {
             Object::Set(set) => set.contains(member).then_some(self.weight),
-            Object::SortedSet(set) => set.get(member).map(|score| score * self.weight),
+            Object::BTreeSet(set) => set.get(member).map(|score| score * self.weight),
             _ => None,
         }
     }
@@ -143,7 +142,7 @@ impl<'a> Source<'a> {
         let weight = self.weight;
         match self.object {
             Some(Object::Set(set)) => Box::new(set.keys().map(move |member| (weight, member))),
-            Some(Object::SortedSet(set)) => Box::new(
+            Some(Object::BTreeSet(set)) => Box::new(
                 set.iter()
                     .map(move |(score, member)| (nan_as_zero(score * weight), member)),
             ),

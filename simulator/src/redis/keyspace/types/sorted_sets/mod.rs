@@ -12,17 +12,17 @@ use quorate::resp::Value;
 use crate::redis::keyspace::convert::*;
 use crate::redis::keyspace::{CommandResult, Db, Item, random};
 use ranges::Query;
-pub(in crate::redis::keyspace) use set::SortedSet;
+pub(in crate::redis::keyspace) use set::BTreeSet;
 
 /// A score and its member.
 type Member = (f64, Item);
 
 pub(crate) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<Value>, String> {
     let [key, args @ ..] = all else { return Ok(None) };
-    let empty = SortedSet::default();
+    let empty = BTreeSet::default();
     let open = |key| db.get(key).map(|set| set.unwrap_or(&empty));
     let set = open(key);
-    let score_of = |set: &SortedSet, member| set.get(member).map_or(Value::Null, Value::Double);
+    let score_of = |set: &BTreeSet, member| set.get(member).map_or(Value::Null, Value::Double);
     Ok(Some(match (name, args) {
         ("zcard", []) => count(set?.len()),
         ("zscore", [member]) => score_of(set?, member),
@@ -49,7 +49,7 @@ pub(crate) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
         }
         ("zrangestore", [source, from, to, options @ ..]) => {
             let found = Query::parse(name, options)?.find(open(source), from, to)?;
-            db.store(key, found.len(), SortedSet::from_iter(found))
+            db.store(key, found.len(), BTreeSet::from_iter(found))
         }
         ("zunion" | "zinter" | "zdiff" | "zintercard", _) => combine::run(db, name, None, all)?,
         ("zunionstore" | "zinterstore" | "zdiffstore", args) => combine::run(db, name, Some(key), args)?,
@@ -111,7 +111,7 @@ pub(super) fn add_members(db: &mut Db<'_>, key: &[u8], words: &[&[u8]]) -> Comma
         .iter()
         .map(|[value, _]| float(value))
         .collect::<Result<Vec<_>, _>>()?;
-    let (set, mut added, mut changed, mut last) = (db.open::<SortedSet>(key)?, 0, 0, Value::Null);
+    let (set, mut added, mut changed, mut last) = (db.open::<BTreeSet>(key)?, 0, 0, Value::Null);
     for ([_, member], value) in pairs.iter().zip(values) {
         let before = set.get(member);
         let value = value + if incr { before.unwrap_or(0.0) } else { 0.0 };
@@ -150,13 +150,13 @@ fn scored(members: &[Member], nested: bool) -> Value {
 }
 
 fn remove<'a>(db: &mut Db<'_>, key: &[u8], members: impl Iterator<Item = &'a [u8]>) -> CommandResult {
-    let set = db.open::<SortedSet>(key)?;
+    let set = db.open::<BTreeSet>(key)?;
     let removed = members.filter(|member| set.remove(member)).count();
     Ok(db.changes(removed))
 }
 
 fn pop(db: &mut Db<'_>, key: &[u8], lowest: bool, limit: usize) -> Result<Vec<Member>, String> {
-    let Some(set) = db.get::<SortedSet>(key)? else {
+    let Some(set) = db.get::<BTreeSet>(key)? else {
         return Ok(Vec::new());
     };
     let taken = ranges::take(set, 0..set.len(), !lowest, 0, limit);

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 use core::ops::Range;
 
-use super::{Member, SortedSet};
+use super::{BTreeSet, Member};
 use crate::redis::keyspace::convert::*;
 
 /// A range query, parsed from a command's name and options.
@@ -62,7 +62,7 @@ impl Query {
     /// Returns the members in the range, within the limit.
     pub(super) fn find(
         &self,
-        set: Result<&SortedSet, &'static str>,
+        set: Result<&BTreeSet, &'static str>,
         from: &[u8],
         to: &[u8],
     ) -> Result<Vec<Member>, &'static str> {
@@ -74,7 +74,7 @@ impl Query {
     /// Returns the ranks in the range. An invalid bound is reported before a wrong type.
     pub(super) fn ranks(
         &self,
-        set: Result<&SortedSet, &'static str>,
+        set: Result<&BTreeSet, &'static str>,
         from: &[u8],
         to: &[u8],
     ) -> Result<Range<usize>, &'static str> {
@@ -95,7 +95,7 @@ impl Query {
 }
 
 /// Returns up to `limit` members of `ranks`, after the first `skip` in the given direction.
-pub(super) fn take(set: &SortedSet, ranks: Range<usize>, reverse: bool, skip: usize, limit: usize) -> Vec<Member> {
+pub(super) fn take(set: &BTreeSet, ranks: Range<usize>, reverse: bool, skip: usize, limit: usize) -> Vec<Member> {
     let (skip, own) = (skip.min(ranks.len()), |(score, member)| (score, Clone::clone(member)));
     match reverse {
         true => set

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Member;
 use crate::redis::keyspace::Item;
-use crate::redis::keyspace::collections::SortedMap;
+use crate::redis::keyspace::collections::BTreeMap;
 
 /// A double encoded as an integer with the same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -24,12 +24,12 @@ impl Score {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::redis::keyspace) struct SortedSet {
-    scores: SortedMap<Item, Score>,
-    order: SortedMap<(Score, Item)>,
+pub(in crate::redis::keyspace) struct BTreeSet {
+    scores: BTreeMap<Item, Score>,
+    order: BTreeMap<(Score, Item)>,
 }
 
-impl SortedSet {
+impl BTreeSet {
     pub(super) fn insert(&mut self, member: Item, value: f64) {
         if let Some(before) = self.scores.insert(member.clone(), Score::of(value)) {
             self.order.remove(&(before, member.clone()));
@@ -70,12 +70,12 @@ impl SortedSet {
         self.range(0..self.len())
     }
 
-    pub(crate) fn by_member(&self) -> &SortedMap<Item, Score> {
+    pub(crate) fn by_member(&self) -> &BTreeMap<Item, Score> {
         &self.scores
     }
 }
 
-impl FromIterator<Member> for SortedSet {
+impl FromIterator<Member> for BTreeSet {
     fn from_iter<I: IntoIterator<Item = Member>>(members: I) -> Self {
         let mut set = Self::default();
         members

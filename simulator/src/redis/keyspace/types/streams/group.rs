@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::id::Id;
 use crate::redis::keyspace::Item;
-use crate::redis::keyspace::collections::SortedMap;
+use crate::redis::keyspace::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Group {
@@ -13,8 +13,8 @@ pub(super) struct Group {
     /// The number of entries up to that ID, if it is known.
     pub(super) entries_read: Option<i64>,
     /// The pending entries list. Each ID is also in the list of its consumer.
-    pub(super) pending: SortedMap<Id, Delivery>,
-    pub(super) consumers: SortedMap<Item, Consumer>,
+    pub(super) pending: BTreeMap<Id, Delivery>,
+    pub(super) consumers: BTreeMap<Item, Consumer>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +27,7 @@ pub(super) struct Delivery {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Consumer {
     pub(super) seen_ms: i64,
-    pub(super) pending: SortedMap<Id>,
+    pub(super) pending: BTreeMap<Id>,
 }
 
 impl Group {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::group::Group;
 use super::id::Id;
 use crate::redis::keyspace::Item;
-use crate::redis::keyspace::collections::SortedMap;
+use crate::redis::keyspace::collections::BTreeMap;
 use crate::redis::keyspace::convert::{array, bulk};
 
 /// The default of `stream-node-max-entries`.
@@ -19,15 +19,15 @@ pub(super) type Fields = Arc<[Item]>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::redis::keyspace) struct Stream {
-    pub(super) entries: SortedMap<Id, Fields>,
+    pub(super) entries: BTreeMap<Id, Fields>,
     /// The blocks in which Redis would store the entries, by the last ID added to each, and with the number of entries
     /// ever added to it. Approximate trimming removes whole blocks.
-    pub(super) nodes: SortedMap<Id, u8>,
+    pub(super) nodes: BTreeMap<Id, u8>,
     pub(super) last_id: Id,
     /// The highest ID that `XDEL` removed.
     pub(super) max_deleted_id: Id,
     pub(super) entries_added: i64,
-    pub(super) groups: SortedMap<Item, Group>,
+    pub(super) groups: BTreeMap<Item, Group>,
 }
 
 /// The entries that trimming keeps.

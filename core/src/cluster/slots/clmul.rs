@@ -1,4 +1,11 @@
-//! The kernel for CPUs with PCLMULQDQ. It processes 16 bytes per step.
+//! CRC-16/XMODEM by carry-less multiplication, for x86-64. This is the crate's only unsafe code.
+//!
+//! It stands before the crate `crc16`, whose table takes a step for each byte, because it takes one for 16:
+//! `cargo xtask bench slots` compares the two, and `tests/core/slots.rs` holds them equal.
+//!
+//! The polynomial `P` is `x^16 + x^12 + x^5 + 1`. The initial value and the final xor are zero, so the checksum is
+//! linear, and leading zero bytes do not change it. The kernel pads the front of a key to whole words, and processes
+//! the words separately.
 
 use core::arch::x86_64::{
     __m128i, _mm_bsrli_si128, _mm_clmulepi64_si128, _mm_cmpeq_epi8, _mm_cvtsi64_si128, _mm_cvtsi128_si64,
@@ -6,19 +13,19 @@ use core::arch::x86_64::{
     _mm_shuffle_epi8, _mm_xor_si128,
 };
 
-use super::super::portable::{remainder, short};
-use super::constants::{power, quotient_64};
-use crate::cluster::hash_tag;
+use super::hash_tag;
 
-/// Returns the CRC-16 of `bytes`.
-#[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
-pub(super) fn checksum(bytes: &[u8]) -> u16 {
-    sum::<false>(bytes).0
+cpufeatures::new!(features, "pclmulqdq", "ssse3", "sse4.1");
+
+/// Returns the CRC-16 of the hashed part of `key`, or `None` if the CPU lacks the instructions.
+#[inline]
+pub(super) fn checksum(key: &[u8]) -> Option<u16> {
+    // SAFETY: the closure runs only if the CPU has the features that the function enables.
+    features::get().then(|| unsafe { key_checksum(key) })
 }
 
-/// Returns the CRC-16 of the hashed part of `key`.
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
-pub(super) fn key_checksum(key: &[u8]) -> u16 {
+fn key_checksum(key: &[u8]) -> u16 {
     // A hash tag is usually at the start. In that case, skip the checksum of the whole key.
     if key.first() != Some(&b'{')
         && let (crc, false) = sum::<true>(key)
@@ -26,14 +33,6 @@ pub(super) fn key_checksum(key: &[u8]) -> u16 {
         return crc;
     }
     sum::<false>(hash_tag(key)).0
-}
-
-/// Writes the [`key_checksum`] of each key to `out`.
-#[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
-pub(super) fn key_checksums<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) {
-    for (key, out) in keys.iter().zip(out) {
-        *out = key_checksum(key.as_ref());
-    }
 }
 
 /// Returns the CRC-16 of `bytes` and, if `SCAN` is set, whether they contain a `{`.
@@ -69,27 +68,10 @@ fn long<const SCAN: bool>(bytes: &[u8], scan: &mut Scan<SCAN>) -> __m128i {
         None => _mm_cvtsi64_si128(short(front) as i64),
     };
     scan.check(sum);
-    if rest.len() >= 256 {
-        let zero = _mm_setzero_si128();
-        let mut sums = [zero, zero, zero, sum];
-        while let Some((blocks, after)) = rest.split_first_chunk::<64>() {
-            for (sum, block) in sums.iter_mut().zip(blocks.as_chunks::<16>().0) {
-                let block = load(block);
-                scan.check(block);
-                *sum = _mm_xor_si128(fold::<512>(*sum), block);
-            }
-            rest = after;
-        }
-        let [a, b, c, d] = sums;
-        sum = _mm_xor_si128(
-            fold::<128>(_mm_xor_si128(fold::<128>(_mm_xor_si128(fold::<128>(a), b)), c)),
-            d,
-        );
-    }
     while let Some((block, after)) = rest.split_first_chunk::<16>() {
         let block = load(block);
         scan.check(block);
-        sum = _mm_xor_si128(fold::<128>(sum), block);
+        sum = _mm_xor_si128(fold(sum), block);
         rest = after;
     }
     sum
@@ -126,11 +108,11 @@ fn shift_out(number: __m128i, count: usize) -> __m128i {
     }
 }
 
-/// Returns `sum * x^BITS`, partially reduced.
+/// Returns `sum * x^128`, partially reduced.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
-fn fold<const BITS: u32>(sum: __m128i) -> __m128i {
-    let by = const { (power(BITS + 64), power(BITS)) };
+fn fold(sum: __m128i) -> __m128i {
+    let by = const { (power(192), power(128)) };
     let by = _mm_set_epi64x(by.0, by.1);
     _mm_xor_si128(
         _mm_clmulepi64_si128::<0x11>(sum, by),
@@ -182,4 +164,64 @@ impl<const SCAN: bool> Scan<SCAN> {
     fn found(&self) -> bool {
         SCAN && _mm_movemask_epi8(self.0) != 0
     }
+}
+
+/// Reads at most eight bytes as one big-endian number. The reads may overlap, which OR makes harmless.
+fn short(bytes: &[u8]) -> u64 {
+    let len = bytes.len();
+    match (bytes.first_chunk(), bytes.last_chunk()) {
+        (Some(first), Some(last)) => {
+            u64::from(u32::from_be_bytes(*first)) << (8 * (len - 4)) | u64::from(u32::from_be_bytes(*last))
+        }
+        _ => bytes.iter().fold(0, |number, &byte| number << 8 | u64::from(byte)),
+    }
+}
+
+/// Returns the remainder for the quotient `q`: the low 16 bits of `q * P`.
+const fn remainder(q: u64) -> u16 {
+    (q ^ q << 5 ^ q << 12) as u16
+}
+
+const P: u32 = 0x1_1021;
+
+/// Returns `x^n` modulo `P`. Multiplying a word by it shifts the word by `n` bits, modulo `P`.
+const fn power(n: u32) -> i64 {
+    let mut power = 1;
+    let mut i = 0;
+    while i < n {
+        power <<= 1;
+        if power & 0x1_0000 != 0 {
+            power ^= P;
+        }
+        i += 1;
+    }
+    power as i64
+}
+
+/// Returns the multiplier that gives a word's contribution to the quotient, when `n` message bits follow the word.
+///
+/// Such a word `w` adds `floor(w * x^(n + 16) / P)` to the quotient, whose low 16 bits determine the checksum
+/// ([`remainder`]). That equals `floor(w * m / x^64)` with
+/// `m = floor(x^(n + 80) / P)`. The equality is exact, because no term that the inner floor drops can reach bit 0. Bits
+/// 64 to 79 of `w * m` depend only on the low 80 bits of `m`, which are returned.
+const fn quotient(n: u32) -> u128 {
+    let (mut rest, mut m) = (1u32, 0u128);
+    let mut i = 0;
+    while i < n + 80 {
+        rest <<= 1;
+        m <<= 1;
+        if rest & 0x1_0000 != 0 {
+            rest ^= P;
+            m |= 1;
+        }
+        i += 1;
+    }
+    m & ((1 << 80) - 1)
+}
+
+/// Returns [`quotient`] for 64-bit words, in two parts: the low 64 bits, whose product is used from bit 64 up, and the
+/// high 16 bits, whose product is used from bit 0 up.
+const fn quotient_64(n: u32) -> (i64, i64) {
+    let m = quotient(n);
+    (m as i64, (m >> 64) as i64)
 }

@@ -1,8 +1,15 @@
 //! Maps keys to hash slots as the server's `keyHashSlot` does, one at a time or in batches.
 
+#[cfg(all(target_arch = "x86_64", not(miri)))]
+#[allow(unsafe_code)]
+mod clmul;
+mod tag;
+
 use alloc::vec::Vec;
 
-use super::crc16::{self, Kernel};
+use crc16::{State, XMODEM};
+use memchr::memchr;
+pub use tag::{Tag, UnknownSlot, tag_for_slot};
 
 /// The number of hash slots in a cluster. Slots are numbered from 0.
 pub const SLOTS: u16 = 16384;
@@ -20,16 +27,14 @@ pub const SLOTS: u16 = 16384;
 /// assert_eq!(hash_tag(b"foo{}{bar}"), b"foo{}{bar}");
 /// ```
 #[inline]
-pub const fn hash_tag(key: &[u8]) -> &[u8] {
-    match position(key, b'{') {
-        None => key,
-        Some(open) => {
-            let (_, after) = key.split_at(open + 1);
-            match position(after, b'}') {
-                None | Some(0) => key,
-                Some(close) => after.split_at(close).0,
-            }
-        }
+pub fn hash_tag(key: &[u8]) -> &[u8] {
+    let Some(open) = memchr(b'{', key) else {
+        return key;
+    };
+    let after = &key[open + 1..];
+    match memchr(b'}', after) {
+        None | Some(0) => key,
+        Some(close) => &after[..close],
     }
 }
 
@@ -40,28 +45,25 @@ pub const fn hash_tag(key: &[u8]) -> &[u8] {
 /// ```
 #[inline]
 pub fn key_slot(key: &[u8]) -> u16 {
-    Kernel::best().key_checksum(key) % SLOTS
+    #[cfg(all(target_arch = "x86_64", not(miri)))]
+    if let Some(checksum) = clmul::checksum(key) {
+        return checksum % SLOTS;
+    }
+    checksum(hash_tag(key)) % SLOTS
 }
 
-/// Returns the hash slot of a key that is known at compile time. At run time, [`key_slot`] is faster.
-///
-/// ```
-/// const JOBS: u16 = quorate::cluster::key_slot_const(b"{jobs}:ready");
-/// assert_eq!(JOBS, quorate::cluster::key_slot(b"jobs"));
-/// ```
-pub const fn key_slot_const(key: &[u8]) -> u16 {
-    crc16::checksum_const(hash_tag(key)) % SLOTS
+/// Returns the CRC-16 that Redis Cluster hashes keys with.
+fn checksum(bytes: &[u8]) -> u16 {
+    State::<XMODEM>::calculate(bytes)
 }
 
-/// Returns the hash slot of each key, in order. Several times faster than calling [`key_slot`] for each key.
+/// Returns the hash slot of each key, in order.
 ///
 /// ```
 /// assert_eq!(quorate::cluster::key_slots(&["foo", "bar"]), [12182, 5061]);
 /// ```
 pub fn key_slots<K: AsRef<[u8]>>(keys: &[K]) -> Vec<u16> {
-    let mut slots = alloc::vec![0; keys.len()];
-    fill(keys, &mut slots);
-    slots
+    keys.iter().map(|key| key_slot(key.as_ref())).collect()
 }
 
 /// Writes the hash slot of `keys[i]` to `out[i]`, without allocating. Any further elements of `out` are unchanged.
@@ -81,15 +83,10 @@ pub fn key_slots_into<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) -> Result<(),
         needed: keys.len(),
         found,
     })?;
-    fill(keys, out);
-    Ok(())
-}
-
-fn fill<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) {
-    Kernel::best().key_checksums(keys, out);
-    for slot in out {
-        *slot %= SLOTS;
+    for (key, slot) in keys.iter().zip(out) {
+        *slot = key_slot(key.as_ref());
     }
+    Ok(())
 }
 
 /// An error from [`key_slots_into`].
@@ -266,44 +263,6 @@ impl<'a> Iterator for SlotGroupsIter<'a> {
 
 impl ExactSizeIterator for SlotGroupsIter<'_> {}
 
-/// Returns the index of the first `byte` in `bytes`, scanning eight bytes at a time. `byte` must not be zero.
-///
-/// A vectorised search is not `const`, and for short keys its call costs more than it saves.
-const fn position(bytes: &[u8], byte: u8) -> Option<usize> {
-    let mut rest = bytes;
-    while let Some((word, after)) = rest.split_first_chunk::<8>() {
-        if let Some(at) = position_in_word(u64::from_le_bytes(*word), byte) {
-            return Some(bytes.len() - rest.len() + at);
-        }
-        rest = after;
-    }
-    if rest.is_empty() {
-        return None;
-    }
-    // Fill the last word by overlapping bytes that were already scanned, or by padding with zeros.
-    let (word, start) = match bytes.last_chunk::<8>() {
-        Some(last) => (u64::from_le_bytes(*last), bytes.len() - 8),
-        None => ((crc16::short(bytes) << (64 - 8 * bytes.len())).swap_bytes(), 0),
-    };
-    match position_in_word(word, byte) {
-        Some(at) => Some(start + at),
-        None => None,
-    }
-}
-
-/// Returns the index of the first byte of `word` that equals `byte`, counting from the least significant.
-const fn position_in_word(word: u64, byte: u8) -> Option<usize> {
-    const ONES: u64 = u64::MAX / 255;
-    // Matching bytes become zero. The lowest bit set in `found` always belongs to a zero byte.
-    let zeroes = word ^ (ONES * byte as u64);
-    let found = zeroes.wrapping_sub(ONES) & !zeroes & (ONES << 7);
-    if found == 0 {
-        None
-    } else {
-        Some(found.trailing_zeros() as usize / 8)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -322,7 +281,7 @@ mod tests {
     }
 
     fn naive_slot(key: &[u8]) -> u16 {
-        ::crc16::State::<::crc16::XMODEM>::calculate(naive_tag(key)) % SLOTS
+        checksum(naive_tag(key)) % SLOTS
     }
 
     /// Replies of Redis 7.0.15 to `CLUSTER KEYSLOT`.
@@ -399,7 +358,6 @@ mod tests {
         let clients = CLIENTS.iter().map(|&(key, slot)| (key.as_bytes(), slot));
         for (key, slot) in SERVER.iter().copied().chain(clients) {
             assert_eq!(key_slot(key), slot, "{:?}", key.escape_ascii().to_string());
-            assert_eq!(key_slot_const(key), slot, "{:?}", key.escape_ascii().to_string());
             assert_eq!(
                 key_slots(&[key, b"other", key])[2],
                 slot,
@@ -443,16 +401,7 @@ mod tests {
                     ]
                     .concat();
                     assert_eq!(hash_tag(&key), naive_tag(&key), "{:?}", key.escape_ascii().to_string());
-                    for kernel in Kernel::available() {
-                        let found = kernel.key_checksum(&key) % SLOTS;
-                        assert_eq!(
-                            found,
-                            naive_slot(&key),
-                            "{} {:?}",
-                            kernel.name(),
-                            key.escape_ascii().to_string()
-                        );
-                    }
+                    assert_eq!(key_slot(&key), naive_slot(&key), "{}", key.escape_ascii());
                 }
             }
         }
@@ -498,13 +447,7 @@ mod tests {
         ) {
             let naive: Vec<u16> = keys.iter().map(|key| naive_slot(key)).collect();
             prop_assert_eq!(keys.iter().map(|key| key_slot(key)).collect::<Vec<_>>(), &naive[..]);
-            prop_assert_eq!(keys.iter().map(|key| key_slot_const(key)).collect::<Vec<_>>(), &naive[..]);
             prop_assert_eq!(key_slots(&keys), &naive[..]);
-            for kernel in Kernel::available() {
-                let mut out = alloc::vec![0; keys.len()];
-                kernel.key_checksums(&keys, &mut out);
-                prop_assert_eq!(out.iter().map(|crc| crc % SLOTS).collect::<Vec<_>>(), &naive[..], "{}", kernel.name());
-            }
         }
 
         /// Both grouping algorithms list each key once, by slot and in order.

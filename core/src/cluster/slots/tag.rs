@@ -3,8 +3,7 @@
 use core::fmt;
 use core::ops::Deref;
 
-use super::SLOTS;
-use super::crc16::checksum_const;
+use super::{SLOTS, checksum};
 
 /// Returns the shortest alphanumeric hash tag that hashes to `slot`. Of several, it returns the first in the order
 /// `0-9A-Za-z`.
@@ -38,7 +37,7 @@ pub fn tag_for_slot(slot: u16) -> Result<Tag, UnknownSlot> {
             // The checksum is linear, so the slot is the xor of two checksums: that of the prefix followed by a zero
             // byte, and that of the last byte alone.
             let [a, b] = prefix;
-            let last = byte_for(slot ^ checksum_const(&[[a, b, 0], [0, a, 0]][usize::from(len == 1)]))?;
+            let last = byte_for(slot ^ checksum(&[[a, b, 0], [0, a, 0]][usize::from(len == 1)]))?;
             let mut bytes = [a, b, 0];
             bytes[len] = last;
             Some(Tag {
@@ -52,12 +51,12 @@ pub fn tag_for_slot(slot: u16) -> Result<Tag, UnknownSlot> {
 const ALPHABET: [u8; 62] = *b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
 /// Returns the letter or digit whose checksum equals `crc` modulo [`SLOTS`], if there is one.
-const fn byte_for(crc: u16) -> Option<u8> {
+fn byte_for(crc: u16) -> Option<u8> {
     // The checksum of a byte is q ^ q << 5 ^ q << 12 with q = byte ^ byte >> 4. Its low eight bits determine q.
     let q = crc as u8;
     let q = q ^ q << 5;
     let byte = q ^ q >> 4;
-    if byte.is_ascii_alphanumeric() && (checksum_const(&[byte]) ^ crc).is_multiple_of(SLOTS) {
+    if byte.is_ascii_alphanumeric() && (checksum(&[byte]) ^ crc).is_multiple_of(SLOTS) {
         Some(byte)
     } else {
         None
@@ -110,45 +109,5 @@ impl UnknownSlot {
     /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "unknown_slot"
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::cluster::key_slot;
-    use alloc::string::{String, ToString};
-    use alloc::vec::Vec;
-
-    /// Returns the first tag for each slot by hashing all strings, shortest first.
-    fn by_brute_force() -> Vec<Option<String>> {
-        let mut tags = alloc::vec![None; usize::from(SLOTS)];
-        for len in 1..=3u32 {
-            for number in 0..62usize.pow(len) {
-                let tag: String = (0..len)
-                    .rev()
-                    .map(|digit| ALPHABET[number / 62usize.pow(digit) % 62] as char)
-                    .collect();
-                tags[usize::from(key_slot(tag.as_bytes()))].get_or_insert(tag);
-            }
-        }
-        tags
-    }
-
-    #[test]
-    #[cfg_attr(miri, ignore = "half a million strings")]
-    fn every_slot_has_the_tag_that_brute_force_finds_first() {
-        for (slot, tag) in (0..SLOTS).zip(by_brute_force()) {
-            assert_eq!(tag_for_slot(slot).ok().as_deref(), tag.as_deref(), "slot {slot}");
-            assert!(tag.is_some());
-        }
-    }
-
-    #[test]
-    fn an_out_of_range_slot_is_rejected() {
-        let error = tag_for_slot(16384).unwrap_err();
-        assert_eq!((error, error.code()), (UnknownSlot(16384), "unknown_slot"));
-        assert_eq!(error.to_string(), "slots are numbered 0 to 16383, found 16384");
-        assert!(tag_for_slot(u16::MAX).is_err());
     }
 }
