@@ -559,8 +559,8 @@ mod tests {
     fn every_code_of_machines_and_of_worlds_is_listed() {
         let sources = [
             include_str!("../../core/src/raft/error.rs"),
-            include_str!("../../core/src/raft/membership.rs"),
-            include_str!("../../core/src/sentinel/error.rs"),
+            include_str!("../../core/src/raft/membership/configuration.rs"),
+            include_str!("../../core/src/sentinel/reports/error.rs"),
             include_str!("../../core/src/sentinel/discovery/error.rs"),
             include_str!("../../core/src/replication/error.rs"),
             include_str!("../../core/src/cluster/topology/error.rs"),
@@ -570,7 +570,7 @@ mod tests {
             include_str!("../../core/src/cluster/routing/merge.rs"),
             include_str!("../../core/src/cluster/routing/router/output.rs"),
             include_str!("../../core/src/cluster/planning/mod.rs"),
-            include_str!("../../core/src/cluster/node/error.rs"),
+            include_str!("../../core/src/cluster/node/reports/error.rs"),
             include_str!("../../core/src/cluster/bus/error.rs"),
             include_str!("../../core/src/client/reports/error.rs"),
             include_str!("../../core/src/etcd/api/error.rs"),

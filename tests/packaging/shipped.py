@@ -14,7 +14,7 @@ import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
-RULES = Path(__file__).parents[2] / "core/src/raft/rules.rs"
+RULES = Path(__file__).parents[2] / "core/src/raft/broken_rules.rs"
 WASM = b"\0asm"
 ELF = b"\x7fELF"
 MACH_O = b"\xcf\xfa\xed\xfe"

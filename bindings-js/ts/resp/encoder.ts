@@ -24,7 +24,7 @@ export type Encodable =
   | ReadonlyMap<Encodable, Encodable>
   | { readonly [key: string]: Encodable };
 
-/** The calls of an encoder, as one byte each. Read by `src/resp/encoder.rs`; where there is a kind of token, its number. */
+/** The calls of an encoder, as one byte each. Read by `src/resp/encoder/mod.rs`; where there is a kind of token, its number. */
 const enum Op {
   SimpleString = 1,
   SimpleError = 2,

@@ -8,7 +8,7 @@ import { Slab, Window } from "./text.js";
 import { type Token, tokensOf } from "./token.js";
 import type { Reply } from "./value.js";
 
-/** What `poll` of the instance says; what its report holds then is said in `src/resp/decoder.rs`. */
+/** What `poll` of the instance says; what its report holds then is said in `src/resp/decoder/mod.rs`. */
 const NOTHING = 0;
 const BATCH = 1;
 const STRING = 3;

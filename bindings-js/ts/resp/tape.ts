@@ -1,7 +1,7 @@
 /**
  * Builds values from a tape: the whole batch crossed in one call, and from here on nothing leaves JavaScript.
  *
- * The tape's layout is `core/src/resp/tape.rs`. Nothing recurses, so that no depth of nesting overflows the stack.
+ * The tape's layout is `core/src/resp/decoder/tape.rs`. Nothing recurses, so that no depth of nesting overflows the stack.
  */
 import { type Memory, memory } from "../wasm.js";
 import { LONG, LONGEST, type Slab, type Window, ascii, bufferOf, lossy as lossyText, plainOf, text, textOf } from "./text.js";
@@ -31,7 +31,7 @@ const enum Kind {
   End = 20,
 }
 
-/** Whether a string is ASCII, other UTF-8 or neither, as `src/resp/text.rs` marks it. */
+/** Whether a string is ASCII, other UTF-8 or neither, as `src/resp/value/text.rs` marks it. */
 const enum Text {
   Ascii = 0,
   Utf8 = 1,

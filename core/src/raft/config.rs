@@ -3,7 +3,7 @@
 use super::message::{
     APPEND_THREAD, APPLY_THREAD, ConfState, Entry, HardState, NONE, NodeId, Snapshot, SnapshotMetadata,
 };
-use super::saved::saved;
+use super::node::saved::saved;
 
 /// The method that makes reads linearizable (§6.4 of the Raft dissertation).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

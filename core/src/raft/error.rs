@@ -1,7 +1,7 @@
 //! The errors of the Raft node.
 
 use super::config::ConfigError;
-use super::membership::MembershipError;
+use super::membership::configuration::MembershipError;
 use super::message::{MessageKind, NodeId};
 use super::trace::Dropped;
 

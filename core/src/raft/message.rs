@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::saved::saved;
+use super::node::saved::saved;
 
 /// The ID of a Raft member. Never 0, [`APPEND_THREAD`] or [`APPLY_THREAD`].
 pub type NodeId = u64;

@@ -50,53 +50,36 @@
 //! The node does not panic. A message that contradicts the committed log fences it ([`Error::Corrupt`]). Any other
 //! invalid input is rejected and changes nothing.
 
-mod conf_change_use;
+mod broken_rules;
 mod config;
-mod context;
 mod election;
 mod error;
-mod first_write;
-mod group_id;
-mod hung_disk;
-mod lease;
-mod log;
 mod membership;
-mod memory;
 mod message;
 mod node;
-mod overtaken;
-mod pending_reads;
-mod progress;
-pub mod quorum;
-mod read;
-mod ready;
+mod reads;
 mod replication;
-mod restart;
-mod rules;
-mod saved;
-mod snapshot;
-mod snapshot_request;
-mod state;
-mod step;
+mod snapshots;
+mod storage;
 mod trace;
-mod transfer;
 pub mod wire;
 
 use crate::random;
 
-pub use config::{Config, ConfigError, ReadOnly, Stored};
-pub use election::Campaign;
-pub use error::Error;
-pub use group_id::MAX_GROUP_ID;
-pub use log::{EntryId, LogSummary};
-pub use membership::{IdSet, Members, Membership, MembershipError};
-pub use memory::MemoryLog;
-pub use message::*;
-pub use node::{Node, Output, Proposed, Status, Ticket};
-pub use progress::{Progress, ProgressState};
-pub use read::ReadState;
-pub use ready::{Ready, ReadyNode};
 #[cfg(feature = "broken-rules")]
-pub use rules::{BROKEN_RULES_MARKER, BrokenRule};
-pub use state::{Role, SoftState};
+pub use broken_rules::{BROKEN_RULES_MARKER, BrokenRule};
+pub use config::{Config, ConfigError, ReadOnly, Stored};
+pub use election::voting::Campaign;
+pub use error::Error;
+pub use membership::configuration::{IdSet, Members, Membership, MembershipError};
+pub use membership::group_id::MAX_GROUP_ID;
+pub use membership::quorum;
+pub use message::*;
+pub use node::ready::{Ready, ReadyNode};
+pub use node::state::{Role, SoftState};
+pub use node::{Node, Output, Proposed, Status, Ticket};
+pub use reads::read_index::ReadState;
+pub use replication::log::{EntryId, LogSummary};
+pub use replication::progress::{Progress, ProgressState};
+pub use storage::memory_log::MemoryLog;
 pub use trace::{ConfChangeRefusal, Dropped, Trace, VoteRefusal};

@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use super::election::Campaign;
-use super::log::{EntryId, LogSummary};
-use super::membership::Membership;
+use super::election::voting::Campaign;
+use super::membership::configuration::Membership;
 use super::message::{ConfChangeV2, ConfState, EntryKind, MessageKind, NodeId};
-use super::progress::Progress;
-use super::saved::saved;
-use super::state::Role;
+use super::node::saved::saved;
+use super::node::state::Role;
+use super::replication::log::{EntryId, LogSummary};
+use super::replication::progress::Progress;
 
 /// A diagnostic event from inside a Raft node.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -74,51 +74,37 @@
 // - The corpus compares a canonical text. All languages can print it. Tokens distinguish the types that print alike.
 // - The core uses `memchr`. It finds the ends of long lines quickly.
 
-mod accessors;
-mod argument;
-mod bytes;
 #[cfg(feature = "codec")]
 mod codec;
-mod command;
 mod decoder;
 mod encoder;
 mod error;
-mod event;
-mod inline;
-mod input;
 mod limits;
 mod links;
 mod number;
-mod push;
 mod request;
-mod scan;
-mod tape;
-mod text;
-#[cfg(feature = "serde")]
-mod typed;
 mod value;
-mod view;
 
-pub use argument::Argument;
-pub use bytes::Bytes;
 #[cfg(feature = "codec")]
 pub use codec::{Codec, CodecError};
+pub use decoder::tape::{Kind, RawToken, Token, Tokens};
+pub use decoder::view::{Attributes, Chunks, Data, Items, Pairs, View};
+pub use decoder::{Batch, Decoder, State};
+pub use encoder::argument::Argument;
 #[cfg(feature = "client")]
-pub(crate) use command::with_slices;
-pub use command::{
+pub(crate) use encoder::command::with_slices;
+pub use encoder::command::{
     EmptyCommand, Prefix, PrefixError, encode_command, encode_pipeline, try_encode_command, write_command,
 };
-pub use decoder::{Batch, Decoder, State};
 pub use encoder::{EncodeError, Encoder, Protocol};
 pub use error::{CommitError, Error, ErrorKind};
-pub use inline::{UnbalancedQuotes, split_inline};
 pub use limits::Limits;
 pub use links::{Links, NotTaken};
 #[cfg(feature = "sentinel")]
 pub(crate) use number::push_u64;
+pub use request::inline::{UnbalancedQuotes, split_inline};
 pub use request::{Args, Request, RequestDecoder, RequestError, RequestErrorKind, RequestLimits, RequestState};
-pub use tape::{Kind, RawToken, Token, Tokens};
+pub use value::bytes::Bytes;
 #[cfg(feature = "serde")]
-pub use typed::TypeError;
+pub use value::typed::TypeError;
 pub use value::{Attributed, List, PairList, Value};
-pub use view::{Attributes, Chunks, Data, Items, Pairs, View};

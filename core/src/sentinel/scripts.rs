@@ -7,11 +7,11 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::address::Address;
-use super::command::any_of;
-use super::error::Error;
-use super::events::{Event, EventKind, Level};
-use super::server::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
-use super::session::text;
+use super::commands::dispatch::any_of;
+use super::commands::sessions::text;
+use super::machine::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
+use super::reports::error::Error;
+use super::reports::events::{Event, EventKind, Level};
 
 /// The maximum number of queued and running scripts. Beyond it, the oldest queued script is dropped.
 const MAX_QUEUE: usize = 256;

@@ -2,8 +2,8 @@
 
 use alloc::string::String;
 
-use super::error::Error;
 use super::machine::Millis;
+use super::reports::error::Error;
 use crate::cluster::bus::NodeId;
 
 /// The server whose rules a node follows where Redis and Valkey differ.

@@ -1,9 +1,9 @@
 //! Periodic work, ten times a second (`clusterCron`).
 
+use super::failover::replica_migration::Orphans;
 use super::machine::Node;
-use super::migration::Orphans;
-use super::output::ClusterState;
-use super::peer::PeerIndex;
+use super::peers::table::PeerIndex;
+use super::reports::output::ClusterState;
 use crate::cluster::bus::{MessageKind, NodeFlags};
 
 impl Node {

@@ -66,34 +66,19 @@
 //! - A spare replica migrates to a master that has had no replica for 5 s.
 //! - A manual failover is aborted after 5 s.
 
-mod command;
+mod commands;
 mod config;
 mod cron;
-mod election;
-mod epoch;
-mod error;
-mod failure;
+mod failover;
 mod gossip;
-mod labels;
-mod link;
 mod machine;
-mod manual;
-mod migration;
-mod output;
-mod peer;
-mod persist;
-mod rank;
-mod receive;
-mod roles;
-mod setslot;
+mod nodes_conf;
+mod peers;
+mod reports;
 mod slots;
-mod state;
-mod text;
-mod trace;
-mod vote;
 
 pub use config::{Config, Profile};
-pub use error::Error;
 pub use machine::{LinkId, Millis, Node, ReplicationLink, Ticket};
-pub use output::{ClusterState, Output};
-pub use trace::{CannotFailOver, Trace, VoteRefusal};
+pub use reports::error::Error;
+pub use reports::output::{ClusterState, Output};
+pub use reports::trace::{CannotFailOver, Trace, VoteRefusal};

@@ -7,9 +7,10 @@ use core::fmt;
 use super::connections::Connections;
 use super::obstacle::{Obstacle, Wait};
 use super::planner::Planner;
+use super::survey::health;
 use super::survey::{Survey, Surveyor};
 use super::task::Kind;
-use super::{Cause, Config, Error, Goal, NodeSummary, Output, Remedy, health};
+use super::{Cause, Config, Error, Goal, NodeSummary, Output, Remedy};
 
 /// The longest wait for a node that has never answered.
 const BRIEF_WAIT_MS: u64 = 5_000;

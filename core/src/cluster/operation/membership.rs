@@ -4,12 +4,12 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::health;
 use super::obstacle::Obstacle;
 use super::output::describe;
 use super::planner::Planner;
-use super::status::Status;
 use super::survey::Survey;
+use super::survey::health;
+use super::survey::status::Status;
 use crate::cluster::Address;
 use crate::cluster::planning::PlanningError;
 use crate::host::is_ip;

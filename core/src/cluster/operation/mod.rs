@@ -30,37 +30,22 @@
 // - `SAVECONFIG` follows `SETSLOT`. That is saved without `fsync`.
 // - Goals are states, so `Reshard` takes a total. A repeated run must not move more.
 
-mod atomic;
-mod census;
 mod config;
 mod connections;
-mod dialect;
-mod drain;
-mod duplicates;
-mod findings;
-mod formats;
-mod functions;
-mod health;
-mod inventory;
 mod machine;
 mod membership;
-mod memory;
-mod migrate;
-mod moves;
+mod migration;
 mod obstacle;
 mod output;
 mod planner;
 mod preflight;
 mod repair;
-mod sizes;
-mod status;
 mod survey;
 mod task;
-mod transfer;
 
 #[cfg(feature = "broken-rules")]
 pub use config::BrokenRule;
 pub use config::{Config, Goal};
-pub use findings::{NodeSummary, Remedy};
 pub use machine::Operation;
 pub use output::{Cause, Error, Output, Report};
+pub use survey::findings::{NodeSummary, Remedy};

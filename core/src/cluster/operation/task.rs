@@ -4,18 +4,18 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::atomic::Preparation;
-use super::census::Count;
 use super::connections::{Peer, Pipeline};
-use super::drain::{Drain, Stage};
-use super::duplicates::{Duplicate, Step};
-use super::formats::Comparison;
-use super::functions::Listing;
-use super::inventory::Tally;
-use super::memory::Encodings;
+use super::migration::atomic::Preparation;
+use super::migration::drain::{Drain, Stage};
+use super::migration::functions::Listing;
 use super::obstacle::{Obstacle, is_error_with, require_success};
 use super::planner::Planner;
-use super::status::Status;
+use super::preflight::formats::Comparison;
+use super::preflight::inventory::Tally;
+use super::preflight::memory::Encodings;
+use super::repair::duplicates::{Duplicate, Step};
+use super::repair::stray_keys::Count;
+use super::survey::status::Status;
 use crate::resp::Value;
 
 #[derive(Clone)]

@@ -14,11 +14,11 @@ use prost::Message as _;
 use prost::bytes::Bytes;
 use renumber::renumbered;
 
-use super::context::Parts;
 use super::message::{
     ConfChange, ConfChangeKind, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, ConfState, Entry, EntryKind,
     HardState, Message, MessageKind, Snapshot, SnapshotMetadata,
 };
+use super::replication::entry_context::Parts;
 
 /// The variant of the Raft wire format: that of etcd or that of raft-rs.
 ///

@@ -1,0 +1,5 @@
+//! The `CLUSTER` command.
+
+pub(crate) mod dispatch;
+pub(crate) mod setslot;
+pub(crate) mod topology;

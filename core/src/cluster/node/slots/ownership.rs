@@ -1,0 +1,184 @@
+//! Slot ownership, and the handling of slot claims (`clusterUpdateSlotsConfigWith`).
+
+use crate::cluster::bus::{Body, MessageFlags, NodeFlags, SlotSet};
+use crate::cluster::node::machine::Node;
+use crate::cluster::node::peers::table::PeerIndex;
+use crate::cluster::node::reports::output::Output;
+use crate::cluster::node::reports::trace::Trace;
+
+impl Node {
+    /// Assigns a slot to a peer, if it is unassigned (`clusterAddSlot`).
+    pub(crate) fn add_slot(&mut self, index: PeerIndex, slot: u16) {
+        if self.owners.get(slot).is_some() {
+            return;
+        }
+        self.owners.set(slot, Some(index));
+        if self.peers[index].slots.insert(slot) {
+            self.peers[index].slot_count += 1;
+            // Its first slot makes a master eligible for replica migration, if other masters have replicas
+            // (redis#3043).
+            if self.peers[index].slot_count == 1 && self.masters_have_replicas() {
+                self.peers[index].set(NodeFlags::MIGRATE_TO);
+            }
+        }
+    }
+
+    /// Unassigns a slot (`clusterDelSlot`).
+    pub(crate) fn remove_slot(&mut self, slot: u16) {
+        let Some(index) = self.owners.get(slot) else { return };
+        if self.peers[index].slots.remove(slot) {
+            self.peers[index].slot_count -= 1;
+        }
+        self.owners.set(slot, None);
+        self.unclaimed.remove(slot);
+    }
+
+    /// `clusterDelNodeSlots`.
+    pub(crate) fn drop_slots_of(&mut self, index: PeerIndex) {
+        let slots = self.peers[index].slots.clone();
+        slots.iter().for_each(|slot| self.remove_slot(slot));
+    }
+
+    /// Reassigns all slots of `from` to `to`.
+    pub(crate) fn move_all_slots(&mut self, from: PeerIndex, to: PeerIndex) {
+        for slot in self.peers[from].slots.clone().iter() {
+            self.remove_slot(slot);
+            self.add_slot(to, slot);
+        }
+    }
+
+    fn masters_have_replicas(&self) -> bool {
+        let mut peers = self.order.iter().map(|(_, index)| &self.peers[*index]);
+        peers.any(|peer| !peer.is_replica() && !peer.replicas.is_empty())
+    }
+
+    /// Returns the owner of a slot, unless the owner no longer claims it (`isSlotUnclaimed`).
+    pub(crate) fn claimed_owner(&self, slot: u16) -> Option<PeerIndex> {
+        self.owners.get(slot).filter(|_| !self.unclaimed.contains(slot))
+    }
+
+    pub(crate) fn keys_in(&self, slot: u16) -> u64 {
+        self.keys.get(&slot).copied().unwrap_or(0)
+    }
+
+    /// Applies a master's claim at `epoch`. It gets each claimed slot that has no owner, or one with a smaller config
+    /// epoch.
+    pub(crate) fn apply_claim(&mut self, claimant: PeerIndex, epoch: u64, claimed: &SlotSet) {
+        if claimant == self.me {
+            return;
+        }
+        let current = self.master_of(self.me);
+        let (mut moved, mut ours, mut dirty) = (0, 0, SlotSet::new());
+        for slot in claimed.iter() {
+            let owner = self.owners.get(slot);
+            if owner == Some(claimant) {
+                self.unclaimed.remove(slot);
+                continue;
+            }
+            // A slot that is being imported changes owner only through `SETSLOT`.
+            if self.importing.contains_key(&slot) {
+                continue;
+            }
+            let owner_epoch = self.claimed_owner(slot).map(|index| self.peers[index].config_epoch);
+            if owner_epoch.is_some_and(|known| known >= epoch) {
+                continue;
+            }
+            if owner == Some(self.me) && self.keys_in(slot) > 0 {
+                dirty.insert(slot);
+            }
+            if owner.is_some() && owner == current {
+                ours += 1;
+            }
+            self.remove_slot(slot);
+            self.add_slot(claimant, slot);
+            moved += 1;
+        }
+        self.note_unclaimed(claimant, claimed);
+        if self.peers[claimant].slots == *claimed {
+            // Share one allocation between the equal sets.
+            self.peers[claimant].slots = claimed.clone();
+        }
+        if moved > 0 {
+            self.save_and_update_state();
+            self.trace(|node| Trace::SlotsMoved {
+                to: node.peers[claimant].id,
+                epoch,
+                count: moved,
+            });
+        }
+        self.handle_lost_slots(claimant, current, ours, claimed, dirty);
+    }
+
+    /// Marks the slots that their owner no longer claims. It keeps them until another node claims them, but `UPDATE`
+    /// messages leave them out.
+    fn note_unclaimed(&mut self, claimant: PeerIndex, claimed: &SlotSet) {
+        if self.peers[claimant].slots == *claimed {
+            return;
+        }
+        let left: SlotSet = self.peers[claimant]
+            .slots
+            .iter()
+            .filter(|slot| !claimed.contains(*slot))
+            .collect();
+        left.iter().for_each(|slot| {
+            self.unclaimed.insert(slot);
+        });
+    }
+
+    /// Makes this node replicate the claimant if it, or its master, lost its last slot. Otherwise reports lost slots
+    /// that hold keys.
+    fn handle_lost_slots(
+        &mut self,
+        claimant: PeerIndex,
+        current: Option<PeerIndex>,
+        ours: u32,
+        claimed: &SlotSet,
+        dirty: SlotSet,
+    ) {
+        let emptied = ours > 0 && current.is_some_and(|index| self.peers[index].slot_count == 0);
+        let allowed = self.config.allow_replica_migration || u32::from(claimed.len()) == ours;
+        let grandmaster = self.myself().replica_of.and_then(|index| self.peers[index].replica_of);
+        if emptied && allowed {
+            self.set_master(claimant);
+            self.save_and_update_state();
+        } else if let Some(grandmaster) = grandmaster.filter(|index| *index != self.me) {
+            // Our master became a replica without losing a slot to the claimant, so follow its master.
+            self.set_master(grandmaster);
+            self.save_and_update_state();
+        } else if !dirty.is_empty() {
+            self.push(Output::SlotsLost { slots: dirty });
+        }
+    }
+
+    /// Defers a write with fsync and an update of the cluster state to the end of the input.
+    pub(crate) fn save_and_update_state(&mut self) {
+        self.todo.save = true;
+        self.todo.fsync = true;
+        self.todo.update_state = true;
+    }
+
+    /// Sends an `UPDATE` if the sender claims a slot whose owner has a higher config epoch (`clusterSendUpdate`).
+    pub(crate) fn correct_claim(&mut self, sender: PeerIndex, epoch: u64, claimed: &SlotSet) {
+        let later = claimed.iter().find_map(|slot| {
+            let owner = self.claimed_owner(slot).filter(|owner| *owner != sender)?;
+            (self.peers[owner].config_epoch > epoch).then_some(owner)
+        });
+        let (Some(owner), Some(link)) = (later, self.peers[sender].link) else {
+            return;
+        };
+        let mut slots = self.peers[owner].slots.clone();
+        self.unclaimed.iter().for_each(|slot| {
+            slots.remove(slot);
+        });
+        let body = Body::Update {
+            config_epoch: self.peers[owner].config_epoch,
+            node: self.peers[owner].id,
+            slots,
+        };
+        self.send(link, body, MessageFlags::default());
+        self.trace(|node| Trace::UpdateSent {
+            to: node.peers[sender].id,
+            about: node.peers[owner].id,
+        });
+    }
+}

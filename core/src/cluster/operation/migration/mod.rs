@@ -1,0 +1,9 @@
+//! Moving slots and their keys between primaries.
+
+pub(crate) mod atomic;
+pub(crate) mod dialect;
+pub(crate) mod drain;
+pub(crate) mod functions;
+pub(crate) mod migrate;
+pub(crate) mod moves;
+pub(crate) mod transfer;

@@ -1,0 +1,247 @@
+//! Describes a cluster for an operator: its nodes, its problems, and their remedies.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Survey;
+use super::health::{self, WrongView};
+use super::status::Status;
+use crate::cluster::operation::Cause;
+use crate::cluster::operation::output::describe;
+use crate::cluster::operation::planner::Planner;
+use crate::cluster::operation::preflight::formats::may_not_replicate;
+use crate::cluster::{Address, ClusterNode, Health, NodeRole, OpenWay};
+
+/// A member of a cluster, as a check has found it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct NodeSummary {
+    /// The node's ID.
+    pub id: String,
+    /// Its address, unless the other nodes have lost it.
+    pub address: Option<Address>,
+    /// Whether it is a primary or a replica.
+    pub role: NodeRole,
+    /// The ID of its shard's primary, which may be its own, if that is known.
+    pub shard: Option<String>,
+    /// The slots that it serves, in order. For a node that did not answer, those that no other node claims.
+    pub slots: Vec<u16>,
+    /// The number of its keys, if it answered.
+    pub keys: Option<u64>,
+    /// Its server and version, such as `Redis 7.0.15`, if it answered.
+    pub version: Option<String>,
+    /// Whether it is running, but has answered with an error, such as a refusal of the login.
+    pub has_refused: bool,
+}
+
+/// The way to repair a problem.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Remedy {
+    /// Run [`Goal::Fix`](crate::cluster::operation::Goal::Fix).
+    Fix,
+    /// Start the node again. If it is gone for good, run [`Goal::RemoveNode`](crate::cluster::operation::Goal::RemoveNode).
+    RestartOrRemove {
+        /// The node's ID.
+        node: String,
+        /// Whether the removal needs `force`, because it gives up keys.
+        force: bool,
+    },
+    /// No operation repairs it. The text says what to do.
+    Manual(&'static str),
+}
+
+const WAIT_FOR_GOSSIP: Remedy = Remedy::Manual("check again after a node timeout; if it lasts, check the bus port");
+
+impl Planner {
+    /// Lists the cluster's problems. Returns whether it has; if not, it has queued a census.
+    pub(crate) fn check(&mut self, survey: &Survey) -> bool {
+        // A second census could be outdated as well, while another tool moves slots.
+        if self.census.is_none() && !self.has_census(survey) {
+            return false;
+        }
+        self.nodes = summaries(survey);
+        for violation in health::members(survey) {
+            let silent = survey.absent.iter().find(|node| node.address == violation.node);
+            let remedy = match silent {
+                Some(node) => remedy_for_absent(survey, node),
+                None => reconnection(survey).unwrap_or(WAIT_FOR_GOSSIP),
+            };
+            self.note_finding(violation.text(), remedy);
+        }
+        for view in health::views(survey).iter().map(WrongView::obstacle) {
+            self.note_finding(view.text(), reconnection(survey).unwrap_or(Remedy::Fix));
+        }
+        let mut unserved = survey.unowned();
+        for node in survey.absent.iter().filter(|node| node.health == Health::Online) {
+            let slots = listed_slots(survey, &node.id);
+            unserved.retain(|slot| slots.binary_search(slot).is_err());
+            let text = format!("node {} could not be asked, so this check omits its", node.id);
+            self.note_slots(&text, &slots, remedy_for_absent(survey, node));
+        }
+        let coverage = absent_owner(survey).map_or(Remedy::Fix, |node| remedy_for_absent(survey, node));
+        for violation in health::serving(survey) {
+            let remedy = if survey.nodes.len() == 1 && !survey.absent.is_empty() {
+                Remedy::Manual("start the other nodes; if they have new addresses, run fix with all nodes as seeds")
+            } else if survey.unowned().is_empty() {
+                reconnection(survey).unwrap_or(WAIT_FOR_GOSSIP)
+            } else {
+                coverage.clone()
+            };
+            self.note_finding(violation.text(), remedy);
+        }
+        for violation in health::migrations(survey) {
+            self.note_finding(violation.text(), Remedy::Manual("wait for its end"));
+        }
+        self.note_slots("no node serves", &unserved, coverage);
+        survey.primaries().for_each(|node| self.check_slots(node));
+        true
+    }
+
+    fn check_slots(&mut self, node: &Status) {
+        for (way, verb) in [(OpenWay::Migrating, "migrating"), (OpenWay::Importing, "importing")] {
+            let open = node.map.open_slots().iter().filter(|open| open.way == way);
+            let slots = Vec::from_iter(open.map(|open| open.slot));
+            self.note_slots(&format!("{node}: is {verb}"), &slots, Remedy::Fix);
+        }
+        let is_hidden =
+            |slot: &u16| node.open_to(*slot, OpenWay::Importing).is_none() && node.slots.binary_search(slot).is_err();
+        let hidden = Vec::from_iter(self.stray_slots(node).filter(is_hidden));
+        self.note_slots(&format!("{node}: has keys outside its slots, in"), &hidden, Remedy::Fix);
+    }
+
+    fn note_slots(&mut self, text: &str, slots: &[u16], remedy: Remedy) {
+        if !slots.is_empty() {
+            self.note_finding(format!("{text} {}", describe(slots)), remedy);
+        }
+    }
+
+    /// Reports the members that are known to be down, replicas that may lack keys, and primaries that refuse writes.
+    pub(crate) fn note_outages(&mut self, survey: &Survey) {
+        let leaving = self.leaving.clone();
+        for node in survey.absent.iter().filter(|node| Some(&node.id) != leaving.as_ref()) {
+            let text = match &node.address {
+                Some(_) if node.health == Health::Online => continue,
+                Some(address) => format!("{address}: node {} is down", node.id),
+                None => format!("node {} is down, and has no address", node.id),
+            };
+            self.note_finding(text, remedy_for_absent(survey, node));
+        }
+        for node in survey.nodes.iter().filter(|node| !node.is_primary()) {
+            if node.info("master_link_status") == "down" {
+                let primary = node.primary().and_then(|id| survey.node(id));
+                let remedy = Remedy::Manual(if primary.is_some_and(|primary| may_not_replicate(node, primary)) {
+                    "upgrade or remove it, since its version may not read its primary's snapshot"
+                } else {
+                    "wait for its synchronization; if that fails, see its log, masterauth and \
+                     client-output-buffer-limit"
+                });
+                self.note_finding(format!("{node}: is not synchronized with its primary"), remedy);
+            }
+            if node.number("unexpected_error_replies") > 0 {
+                let remedy = Remedy::Manual(
+                    "see its log; give it its primary's version and a full synchronization, then run CONFIG RESETSTAT",
+                );
+                self.note_finding(
+                    format!("{node}: has refused replicated commands, so it may lack keys"),
+                    remedy,
+                );
+            }
+        }
+        for node in survey.primaries().filter(|node| node.refuses_writes_for_memory()) {
+            let remedy = Remedy::Manual("raise its maxmemory, or move slots away from it");
+            self.note_finding(format!("{node}: has reached its maxmemory"), remedy);
+        }
+        for node in survey.primaries() {
+            if !node.slots.is_empty() && node.info("min_slaves_good_slaves") == "0" {
+                let remedy = Remedy::Manual("give it a replica, or set min-replicas-to-write to 0");
+                self.note_finding(format!("{node}: refuses writes, since it has no good replica"), remedy);
+            }
+        }
+    }
+}
+
+/// Returns the remedy for members that gossip will not bring together again, if there are any.
+fn reconnection(survey: &Survey) -> Option<Remedy> {
+    let has_moved = |node: &Status| {
+        survey.listing(node).is_none() && survey.nodes.iter().any(|viewer| viewer.has_old_address_of(node))
+    };
+    if survey.nodes.iter().any(has_moved) {
+        return Some(Remedy::Fix);
+    }
+    if survey.nodes.len() > 1 && survey.nodes.iter().any(Status::is_alone) {
+        return Some(Remedy::Manual(
+            "a member knows no other node, as after CLUSTER RESET; run add-node or remove-node for it",
+        ));
+    }
+    None
+}
+
+fn has_refused(survey: &Survey, node: &ClusterNode) -> bool {
+    let failure = node.address.as_ref().map(|address| survey.failure_at(address));
+    node.health == Health::Online && failure.is_some_and(|failure| matches!(failure.cause, Cause::Refused(_)))
+}
+
+fn absent_owner(survey: &Survey) -> Option<&ClusterNode> {
+    let owners = survey
+        .absent
+        .iter()
+        .filter(|node| !listed_slots(survey, &node.id).is_empty());
+    owners.min_by_key(|node| node.health == Health::Online)
+}
+
+fn remedy_for_absent(survey: &Survey, node: &ClusterNode) -> Remedy {
+    if has_refused(survey, node) {
+        return Remedy::Manual("the node is running; correct the login, or remove the cause of its error");
+    }
+    let has_slots = !listed_slots(survey, &node.id).is_empty();
+    if has_slots && survey.replicas_of(&node.id).next().is_some() {
+        return Remedy::Manual(
+            "wait for the failover, or start the primary; else run CLUSTER FAILOVER TAKEOVER on its replica",
+        );
+    }
+    // A removal waits for all slots to be served.
+    if !has_slots && absent_owner(survey).is_some() {
+        return Remedy::Manual("start the node; if it is gone for good, repair the missing primary and check again");
+    }
+    Remedy::RestartOrRemove {
+        node: node.id.clone(),
+        force: has_slots,
+    }
+}
+
+/// Returns the slots that no answering node claims, and that one of them lists for the node `id`.
+fn listed_slots(survey: &Survey, id: &str) -> Vec<u16> {
+    let mut slots = survey.unowned();
+    slots.retain(|slot| survey.listed_owner(*slot).is_some_and(|node| node.id == id));
+    slots
+}
+
+fn summaries(survey: &Survey) -> Vec<NodeSummary> {
+    let present = survey.nodes.iter().map(|node| NodeSummary {
+        id: node.id().into(),
+        address: Some(node.address().clone()),
+        role: node.me.role,
+        shard: node.primary().map(String::from),
+        slots: node.slots.clone(),
+        keys: Some(node.keys()),
+        version: Some(node.version()),
+        has_refused: false,
+    });
+    let absent = survey.absent.iter().map(|node| NodeSummary {
+        id: node.id.clone(),
+        address: node.address.clone(),
+        role: node.role,
+        shard: survey
+            .nodes
+            .iter()
+            .find_map(|viewer| viewer.primary_of(&node.id))
+            .map(String::from),
+        slots: listed_slots(survey, &node.id),
+        keys: None,
+        version: None,
+        has_refused: has_refused(survey, node),
+    });
+    present.chain(absent).collect()
+}

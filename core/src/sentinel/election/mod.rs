@@ -1,0 +1,4 @@
+//! The election of the sentinel that leads a failover.
+
+pub(crate) mod quorum;
+pub(crate) mod voting;

@@ -1,0 +1,5 @@
+//! A failover, from the choice of a replica to the switch of the master.
+
+pub(crate) mod coordinated;
+pub(crate) mod replica_selection;
+pub(crate) mod stages;
