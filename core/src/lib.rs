@@ -76,6 +76,8 @@ mod etcd;
 pub mod hash;
 #[cfg(feature = "resp")]
 mod host;
+#[cfg(any(feature = "cluster", feature = "sentinel"))]
+mod parts;
 #[cfg(feature = "raft")]
 pub mod raft;
 mod random;

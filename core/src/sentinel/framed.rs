@@ -51,7 +51,7 @@ impl Framed<Sentinel> {
     /// # Errors
     /// [`NotTaken::Protocol`] if they are not RESP; otherwise the errors of [`Sentinel::reply`].
     pub fn received(&mut self, link: LinkId, bytes: &[u8], now: Millis) -> Result<(), NotTaken<Error>> {
-        if self.machine.find_link(link).is_ok() {
+        if self.machine.links.find(link).is_ok() {
             self.links.open_if_missing(link);
         }
         self.links

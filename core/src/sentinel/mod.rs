@@ -69,19 +69,24 @@ mod failover;
 mod framed;
 mod machine;
 mod monitoring;
+mod outbox;
 mod reports;
+#[cfg(feature = "serde")]
+mod saved;
 mod scripts;
 
 pub use address::Address;
 pub use configuration::file::{driver_directives, rewrite_config};
 pub use configuration::settings::{Config, MasterConfig, Profile, Timing};
 pub use election::quorum::{Quorum, check_quorum};
+pub use failover::state::FailoverState;
 pub use framed::Framed;
-pub use machine::{ClientId, LinkId, Millis, Output, ScriptExit, ScriptId, Sentinel, Ticket};
-pub use monitoring::instance::{FailoverState, Flags, InstanceKind, Role};
+pub use machine::{ClientId, LinkId, Millis, ScriptId, Sentinel, Ticket};
+pub use monitoring::instance::{Flags, InstanceKind, Role};
 pub use monitoring::links::LinkKind;
 pub use reports::error::Error;
 pub use reports::events::{Event, EventKind, Level};
+pub use reports::output::{Output, ScriptExit};
 pub use reports::status::{InstanceStatus, MasterStatus, ReplicaStatus, SentinelStatus, Status};
 pub use reports::trace::{DownReason, HelloRefusal, RepairDelay, ReplicaRefusal, Trace};
 pub use scripts::script_paths;

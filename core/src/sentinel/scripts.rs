@@ -9,9 +9,11 @@ use alloc::vec::Vec;
 use super::address::Address;
 use super::commands::dispatch::any_of;
 use super::commands::sessions::text;
-use super::machine::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
+use super::machine::{Millis, NEVER, ScriptId, Sentinel};
 use super::reports::error::Error;
 use super::reports::events::{Event, EventKind, Level};
+use crate::parts::part;
+use crate::sentinel::reports::output::{Output, ScriptExit};
 
 /// The maximum number of queued and running scripts. Beyond it, the oldest queued script is dropped.
 const MAX_QUEUE: usize = 256;
@@ -20,15 +22,24 @@ const MAX_RUNNING: usize = 16;
 /// The maximum number of attempts per script.
 const MAX_TRIES: u32 = 10;
 
-/// The queued and running scripts, oldest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(super) struct Scripts {
-    pub(super) queue: VecDeque<Script>,
-    next: ScriptId,
+part! {
+    /// The queued and running scripts.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Scripts(ScriptsFields) {
+        /// Oldest first. At most `MAX_QUEUE`, of which at most `MAX_RUNNING` run.
+        queue: VecDeque<Script>,
+        last_id: ScriptId,
+        /// The script paths that the driver reported as missing. The next command must not set them.
+        missing: Vec<String>,
+    }
 }
 
 impl Scripts {
+    /// Call this after each command.
+    pub(super) fn forget_missing(&mut self) {
+        self.edit().missing.clear();
+    }
+
     pub(super) fn running(&self) -> usize {
         self.queue.iter().filter(|script| script.run.is_some()).count()
     }
@@ -36,7 +47,7 @@ impl Scripts {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(super) struct Script {
+pub(crate) struct Script {
     pub(super) argv: Vec<String>,
     pub(super) tries: u32,
     /// The start time of a running script, or the earliest start time of a queued one.
@@ -63,11 +74,11 @@ impl Sentinel {
     /// Reports that one of the next command's [`script_paths`] is not an executable file. The command is then rejected,
     /// as in Redis.
     pub fn script_missing(&mut self, path: &str) {
-        self.missing_scripts.push(path.to_owned());
+        self.scripts.edit().missing.push(path.to_owned());
     }
 
-    fn schedule(&mut self, argv: Vec<String>) {
-        self.scripts.queue.push_back(Script {
+    fn queue_script(&mut self, argv: Vec<String>) {
+        self.scripts.edit().queue.push_back(Script {
             argv,
             tries: 0,
             start: NEVER,
@@ -77,7 +88,7 @@ impl Sentinel {
         if self.scripts.queue.len() > MAX_QUEUE
             && let Some(oldest) = self.scripts.queue.iter().position(|script| script.run.is_none())
         {
-            self.scripts.queue.remove(oldest);
+            self.scripts.edit().queue.remove(oldest);
         }
     }
 
@@ -88,7 +99,7 @@ impl Sentinel {
         if let Some(path) = path
             && event.level == Level::Warning
         {
-            self.schedule(Vec::from([path, event.kind.name().to_owned(), event.message.clone()]));
+            self.queue_script(Vec::from([path, event.kind.name().to_owned(), event.message.clone()]));
         }
     }
 
@@ -108,19 +119,20 @@ impl Sentinel {
             self.announced(to).to_owned(),
             to.port.to_string(),
         ]);
-        self.schedule(argv);
+        self.queue_script(argv);
     }
 
     /// Starts the scripts that are due, and kills those that have timed out.
     pub(super) fn run_scripts(&mut self, now: Millis) {
         let mut running = self.scripts.running();
         for at in 0..self.scripts.queue.len() {
-            let script = &mut self.scripts.queue[at];
+            let scripts = self.scripts.edit();
+            let script = &mut scripts.queue[at];
             if running >= MAX_RUNNING || script.run.is_some() || script.start > now {
                 continue;
             }
-            self.scripts.next += 1;
-            let run = self.scripts.next;
+            scripts.last_id += 1;
+            let run = scripts.last_id;
             script.run = Some(run);
             script.start = now;
             script.tries += 1;
@@ -138,7 +150,7 @@ impl Sentinel {
         }
         let limit = self.config.timing.script_max_runtime;
         for at in 0..self.scripts.queue.len() {
-            let script = &mut self.scripts.queue[at];
+            let script = &mut self.scripts.edit().queue[at];
             if let Some(run) = script.run
                 && !script.killed
                 && now.saturating_sub(script.start) > limit
@@ -156,7 +168,7 @@ impl Sentinel {
         let Some(at) = self.scripts.queue.iter().position(|script| script.run == Some(run)) else {
             return Err(Error::UnknownScript(run));
         };
-        let script = &mut self.scripts.queue[at];
+        let script = &mut self.scripts.edit().queue[at];
         let path = script.argv.first().cloned().unwrap_or_default();
         let (code, signal) = match exit {
             ScriptExit::Code(code) => (code, 0),
@@ -171,7 +183,7 @@ impl Sentinel {
             let delay = self.config.timing.script_retry_delay.saturating_mul(1 << doublings);
             script.start = now.saturating_add(delay);
         } else {
-            self.scripts.queue.remove(at);
+            self.scripts.edit().queue.remove(at);
         }
         self.event(EventKind::ScriptChildOver, None, format!("{run} {code} {signal}"));
         if !should_retry && (signal != 0 || code != 0) {

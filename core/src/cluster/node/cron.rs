@@ -5,15 +5,25 @@ use super::machine::Node;
 use super::peers::table::PeerIndex;
 use super::reports::output::ClusterState;
 use crate::cluster::bus::{MessageKind, NodeFlags};
+use crate::parts::part;
+
+part! {
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Cron(CronFields) {
+        ticks: u64,
+        /// The number of peers that were PFAIL at the start of the last tick.
+        suspects: usize,
+    }
+}
 
 impl Node {
-    pub(super) fn cron(&mut self) {
-        self.ticks = self.ticks.wrapping_add(1);
-        self.suspects = 0;
+    pub(super) fn run_cron(&mut self) {
+        self.cron.edit().ticks = self.cron.ticks.wrapping_add(1);
+        self.cron.edit().suspects = 0;
         for index in self.peer_indices() {
             self.reconnect(index);
         }
-        if self.ticks.is_multiple_of(10) {
+        if self.cron.ticks.is_multiple_of(10) {
             self.ping_random_peer();
         }
         let mut orphans = Orphans::default();
@@ -29,7 +39,7 @@ impl Node {
             self.handle_failover();
             self.migrate_if_due(orphans);
         }
-        if newly_suspected || self.state == ClusterState::Fail {
+        if newly_suspected || self.health.state == ClusterState::Fail {
             self.update_state();
         }
     }
@@ -40,7 +50,7 @@ impl Node {
         if peer.is(NodeFlags::MYSELF.with(NodeFlags::NO_ADDRESS)) {
             return;
         }
-        self.suspects += usize::from(peer.is(NodeFlags::PFAIL));
+        self.cron.edit().suspects += usize::from(peer.is(NodeFlags::PFAIL));
         let limit = self.config.node_timeout.max(1_000);
         if peer.is(NodeFlags::HANDSHAKE) && self.now.saturating_sub(peer.created) > limit {
             return self.remove_peer(index);
@@ -85,7 +95,7 @@ impl Node {
         let is_waiting = ping_sent != 0 && ping_delay > timeout / 2 && data_delay > timeout / 2;
         if let Some(link) = peer.link.filter(|_| is_waiting) {
             // The connection may be at fault rather than the node, so reconnect.
-            let created = self.links.get(&link).map_or(self.now, |link| link.created);
+            let created = self.links.open.get(&link).map_or(self.now, |link| link.created);
             if self.now.saturating_sub(created) > timeout {
                 self.close_link(link);
             }
@@ -108,7 +118,7 @@ impl Node {
         let master = self
             .myself()
             .replica_of
-            .filter(|_| self.myself().is_replica() && !self.replicating);
+            .filter(|_| self.myself().is_replica() && !self.replication.is_started);
         if let Some(master) = master.filter(|index| !self.peers[*index].is(NodeFlags::NO_ADDRESS)) {
             self.replicate(master);
         }

@@ -1,19 +1,24 @@
 //! The node's state machine: inputs are methods, and outputs are drained with [`Node::poll`].
 
 use alloc::borrow::ToOwned;
-use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
-use super::config::Config;
+use super::cron::Cron;
+use super::deferred::Deferred;
 use super::failover::election::Election;
 use super::failover::manual::ManualFailover;
-use super::gossip::links::Link;
-use super::peers::table::{Peer, PeerIndex, SlotTable};
-use super::reports::error::Error;
-use super::reports::output::{ClusterState, Output};
-use super::reports::trace::Trace;
+use super::gossip::links::Links;
+use super::outbox::{Next, Outbox};
+use super::peers::blacklist::Blacklist;
+use super::peers::roles::Replication;
+use super::peers::table::{PeerIndex, Peers};
+use super::slots::cluster_state::Health;
+use super::slots::epochs::Epochs;
+use super::slots::open_slots::OpenSlots;
+use super::slots::ownership::Ownership;
+use super::{ClusterState, Config, Error, Output, Trace};
 use crate::cluster::bus::{Body, BusError, Message, MessageFlags, NodeFlags, NodeId, SlotSet};
-use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
+use crate::cluster::{Address, Owner, SlotMap, SlotServing, key_slot};
 use crate::random::Random;
 use crate::resp::Value;
 
@@ -46,78 +51,29 @@ pub enum ReplicationLink {
 /// A Redis Cluster node, as a state machine without IO. See the [module](super) for the contract.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(
+    feature = "serde",
+    serde(try_from = "super::saved::Stored", into = "super::saved::Stored")
+)]
 pub struct Node {
     pub(super) config: Config,
     pub(super) random: Random,
-    /// The time of the current input.
+    /// The time of the current input. At least 1, because 0 means "never".
     pub(super) now: Millis,
-    pub(super) peers: Vec<Peer>,
-    pub(super) free: Vec<PeerIndex>,
-    /// The known peers, sorted by node ID.
-    pub(super) order: Vec<(NodeId, PeerIndex)>,
-    pub(super) me: PeerIndex,
-    /// The empty set that all peers without slots share.
-    pub(super) no_slots: SlotSet,
-    pub(super) owners: SlotTable,
-    /// Slots that their owner no longer claims, and that no other node has claimed yet.
-    pub(super) unclaimed: SlotSet,
-    pub(super) migrating: BTreeMap<u16, PeerIndex>,
-    pub(super) importing: BTreeMap<u16, PeerIndex>,
-    /// The key count of each non-empty slot.
-    pub(super) keys: BTreeMap<u16, u64>,
-    pub(super) current_epoch: u64,
-    pub(super) last_vote_epoch: u64,
-    pub(super) state: ClusterState,
-    /// The number of masters with slots.
-    pub(super) size: u32,
-    pub(super) links: BTreeMap<LinkId, Link>,
-    pub(super) next_link: LinkId,
-    pub(super) ticks: u64,
-    pub(super) suspects: usize,
-    pub(super) first_state_check: Option<Millis>,
-    pub(super) among_minority: Option<Millis>,
-    /// The blacklist: nodes that must not be added again, each with its expiry in seconds of Unix time.
-    pub(super) forgotten: BTreeMap<NodeId, u64>,
+    pub(super) peers: Peers,
+    pub(super) blacklist: Blacklist,
+    pub(super) links: Links,
+    /// A slot has an owner here exactly if that peer's own set of slots has it.
+    pub(super) slots: Ownership,
+    pub(super) open_slots: OpenSlots,
+    pub(super) epochs: Epochs,
+    pub(super) health: Health,
+    pub(super) cron: Cron,
     pub(super) election: Election,
     pub(super) manual: ManualFailover,
-    pub(super) offset: u64,
-    pub(super) replication: ReplicationLink,
-    /// Whether the driver was asked to replicate a master.
-    pub(super) replicating: bool,
-    pub(super) todo: Todo,
-    pub(super) sent: [u64; 11],
-    pub(super) received: [u64; 11],
-    outputs: VecDeque<Item>,
-    /// The index in `outputs` of the current input's first output.
-    #[cfg_attr(feature = "serde", serde(rename = "mark"))]
-    input_start: usize,
-    /// Whether a write is queued and not polled yet: without fsync at index 0, with fsync at index 1.
-    queued: [bool; 2],
-    next_ticket: Ticket,
-    waiting: Option<Ticket>,
-}
-
-/// Work deferred to the end of an input (`clusterBeforeSleep`).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(super) struct Todo {
-    pub(super) manual_failover: bool,
-    pub(super) failover: bool,
-    pub(super) update_state: bool,
-    pub(super) save: bool,
-    pub(super) fsync: bool,
-}
-
-/// An entry of the output queue.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[allow(
-    clippy::large_enum_variant,
-    reason = "nearly all of them are outputs, and boxing each would cost more"
-)]
-enum Item {
-    Output(Output),
-    Persist { fsync: bool },
+    pub(super) replication: Replication,
+    pub(super) deferred: Deferred,
+    pub(super) outbox: Outbox,
 }
 
 impl Node {
@@ -129,9 +85,10 @@ impl Node {
         config.check()?;
         let mut node = Self::empty(config, now);
         let flags = NodeFlags::MYSELF.with(NodeFlags::MASTER);
-        node.me = node.add_peer(node.config.id, flags).unwrap_or(0);
+        let me = node.add_peer(node.config.id, flags).unwrap_or(0);
+        node.peers.set_me(me);
         node.apply_config_to_myself();
-        node.save(true);
+        node.outbox.queue_write(true);
         Ok(node)
     }
 
@@ -145,7 +102,7 @@ impl Node {
         let mut node = Self::empty(config, now);
         node.load(text)?;
         node.apply_config_to_myself();
-        node.todo.update_state = true;
+        node.deferred.update_state();
         node.finish();
         Ok(node)
     }
@@ -156,50 +113,31 @@ impl Node {
             config,
             random,
             now: now.max(1),
-            peers: Vec::new(),
-            free: Vec::new(),
-            order: Vec::new(),
-            me: 0,
-            no_slots: SlotSet::new(),
-            owners: SlotTable::new(),
-            unclaimed: SlotSet::new(),
-            migrating: BTreeMap::new(),
-            importing: BTreeMap::new(),
-            keys: BTreeMap::new(),
-            current_epoch: 0,
-            last_vote_epoch: 0,
-            state: ClusterState::Fail,
-            size: 1,
-            links: BTreeMap::new(),
-            next_link: 1,
-            ticks: 0,
-            suspects: 0,
-            first_state_check: None,
-            among_minority: None,
-            forgotten: BTreeMap::new(),
+            peers: Peers::new(),
+            blacklist: Blacklist::default(),
+            links: Links::new(),
+            slots: Ownership::new(),
+            open_slots: OpenSlots::default(),
+            epochs: Epochs::default(),
+            health: Health::new(),
+            cron: Cron::default(),
             election: Election::default(),
             manual: ManualFailover::default(),
-            offset: 0,
-            replication: ReplicationLink::Down { since: now.max(1) },
-            replicating: false,
-            todo: Todo::default(),
-            sent: [0; 11],
-            received: [0; 11],
-            outputs: VecDeque::new(),
-            input_start: 0,
-            queued: [false; 2],
-            next_ticket: 1,
-            waiting: None,
+            replication: Replication::new(now.max(1)),
+            deferred: Deferred::default(),
+            outbox: Outbox::new(),
         }
     }
 
     fn apply_config_to_myself(&mut self) {
-        let me = &mut self.peers[self.me];
-        self.config.announce_ip.clone_into(&mut me.ip);
-        me.port = self.config.port;
-        me.other_port = self.config.other_port;
-        me.bus_port = self.config.bus_port;
-        self.config.hostname.clone_into(&mut me.hostname);
+        let (config, me) = (&self.config, self.peers.myself_mut());
+        me.set_address(
+            config.announce_ip.clone(),
+            config.port,
+            config.other_port,
+            config.bus_port,
+        );
+        me.set_hostname(config.hostname.clone());
         me.clear(NodeFlags::NO_FAILOVER);
         if self.config.replica_no_failover {
             me.set(NodeFlags::NO_FAILOVER);
@@ -208,23 +146,14 @@ impl Node {
 
     /// Returns the next output, or `None` if there is none or a write still awaits [`persisted`](Self::persisted).
     pub fn poll(&mut self) -> Option<Output> {
-        if self.waiting.is_some() {
-            return None;
-        }
-        match self.outputs.pop_front()? {
-            Item::Output(output) => Some(output),
-            Item::Persist { fsync } => {
-                self.queued[usize::from(fsync)] = false;
-                let ticket = self.next_ticket;
-                self.next_ticket += 1;
-                self.waiting = fsync.then_some(ticket);
-                Some(Output::Persist {
-                    ticket,
-                    text: self.file_text(),
-                    fsync,
-                })
-            }
-        }
+        Some(match self.outbox.pop()? {
+            Next::Output(output) => output,
+            Next::Write { ticket, fsync } => Output::Persist {
+                ticket,
+                text: self.file_text(),
+                fsync,
+            },
+        })
     }
 
     /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
@@ -240,19 +169,14 @@ impl Node {
     /// of known nodes.
     pub fn tick(&mut self, now: Millis) {
         self.begin(now);
-        self.cron();
+        self.run_cron();
         self.finish();
     }
 
     /// Registers an inbound bus connection from `peer_ip` to the local address `own_ip`. Returns its link ID.
     pub fn accept(&mut self, peer_ip: &str, own_ip: &str, now: Millis) -> LinkId {
         self.begin(now);
-        let id = self.new_link(None, true);
-        if let Some(link) = self.links.get_mut(&id) {
-            peer_ip.clone_into(&mut link.peer_ip);
-            own_ip.clone_into(&mut link.own_ip);
-        }
-        id
+        self.new_link(None, peer_ip, own_ip)
     }
 
     /// Call this when a connection requested by [`Output::Connect`] is established.
@@ -286,12 +210,10 @@ impl Node {
     pub fn received(&mut self, link: LinkId, bytes: &[u8], now: Millis) -> Result<(), Error> {
         self.find_link(link)?;
         self.begin(now);
-        if let Some(link) = self.links.get_mut(&link) {
-            link.decoder.feed(bytes);
-        }
+        self.links.feed(link, bytes);
         let mut first: Option<BusError> = None;
-        while let Some(open) = self.links.get_mut(&link) {
-            match open.decoder.poll() {
+        loop {
+            match self.links.decode(link) {
                 Ok(Some(message)) => self.process(link, &message),
                 Ok(None) => break,
                 Err(error) => {
@@ -332,18 +254,13 @@ impl Node {
     /// Sets this node's replication offset, in bytes, and the state of its replication link to the master.
     pub fn set_replication(&mut self, offset: u64, link: ReplicationLink, now: Millis) {
         self.begin(now);
-        self.offset = offset;
-        self.replication = link;
+        self.replication.report(offset, link);
         self.finish();
     }
 
     /// Sets the number of keys in a slot. A slot above 16383 is ignored.
     pub fn set_keys(&mut self, slot: u16, keys: u64) {
-        if slot >= SLOTS || keys == 0 {
-            self.keys.remove(&slot);
-        } else {
-            self.keys.insert(slot, keys);
-        }
+        self.slots.set_keys(slot, keys);
     }
 
     /// Forwards a `PUBLISH` message to all nodes, or, if `sharded`, an `SPUBLISH` message to the nodes of this shard
@@ -364,13 +281,7 @@ impl Node {
     /// # Errors
     /// [`Error::UnknownTicket`] if the ticket was never issued.
     pub fn persisted(&mut self, ticket: Ticket) -> Result<(), Error> {
-        if ticket == 0 || ticket >= self.next_ticket {
-            return Err(Error::UnknownTicket(ticket));
-        }
-        if self.waiting == Some(ticket) {
-            self.waiting = None;
-        }
-        Ok(())
+        self.outbox.write_succeeded(ticket)
     }
 
     // ---- queries
@@ -387,7 +298,7 @@ impl Node {
 
     /// Returns the cluster state as this node sees it (`cluster_state`).
     pub fn state(&self) -> ClusterState {
-        self.state
+        self.health.state
     }
 
     /// Returns whether this node is a master.
@@ -402,7 +313,7 @@ impl Node {
 
     /// Returns the cluster's current epoch, as far as this node knows.
     pub fn current_epoch(&self) -> u64 {
-        self.current_epoch
+        self.epochs.current
     }
 
     /// Returns this node's own config epoch.
@@ -412,17 +323,17 @@ impl Node {
 
     /// Returns the epoch in which this node last voted.
     pub fn last_vote_epoch(&self) -> u64 {
-        self.last_vote_epoch
+        self.epochs.last_vote
     }
 
     /// Returns the number of masters with slots, as last counted (`cluster_size`).
     pub fn size(&self) -> u32 {
-        self.size
+        self.health.size
     }
 
     /// Iterates over the IDs of all known nodes, including this one, in ascending order.
     pub fn known_nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
-        self.order.iter().map(|(id, _)| *id)
+        self.peers.by_id.iter().map(|(id, _)| *id)
     }
 
     /// Returns the flags of `node` as this node sees them, or `None` if it is unknown.
@@ -442,7 +353,7 @@ impl Node {
 
     /// Returns the owner of a slot as this node sees it, or `None` if the slot is unassigned.
     pub fn owner(&self, slot: u16) -> Option<NodeId> {
-        self.owners.get(slot).map(|index| self.peers[index].id)
+        self.slots.owners.get(slot).map(|index| self.peers[index].id)
     }
 
     /// Returns the owner of a key's slot as this node sees it, or `None` if the slot is unassigned.
@@ -453,29 +364,31 @@ impl Node {
     /// Returns a slot's owner and migration state, in the form that [`decide`](crate::cluster::decide) takes.
     pub fn serving(&self, slot: u16) -> SlotServing {
         let address = |index: PeerIndex| Address::new(self.peers[index].ip.as_str(), self.peers[index].port);
-        let owner = match self.owners.get(slot) {
+        let owner = match self.slots.owners.get(slot) {
             None => Owner::Nobody,
-            Some(index) if index == self.me => Owner::Me,
+            Some(index) if index == self.peers.me => Owner::Me,
             Some(index) if self.myself().replica_of == Some(index) => Owner::MyPrimary(address(index)),
             Some(index) => Owner::Other(address(index)),
         };
         SlotServing {
             owner,
-            migrating_to: self.migrating.get(&slot).map(|index| address(*index)),
-            importing: self.importing.contains_key(&slot),
+            migrating_to: self.open_slots.migrating.get(&slot).map(|index| address(*index)),
+            importing: self.open_slots.importing.contains_key(&slot),
         }
     }
 
     /// Iterates over the slots that this node is migrating, each with its target node.
     pub fn migrating_slots(&self) -> impl Iterator<Item = (u16, NodeId)> + '_ {
-        self.migrating
+        self.open_slots
+            .migrating
             .iter()
             .map(|(slot, index)| (*slot, self.peers[*index].id))
     }
 
     /// Iterates over the slots that this node is importing, each with its source node.
     pub fn importing_slots(&self) -> impl Iterator<Item = (u16, NodeId)> + '_ {
-        self.importing
+        self.open_slots
+            .importing
             .iter()
             .map(|(slot, index)| (*slot, self.peers[*index].id))
     }
@@ -498,63 +411,19 @@ impl Node {
     pub(super) fn begin(&mut self, now: Millis) {
         // Time 0 is reserved for "never".
         self.now = now.max(1);
-        self.input_start = self.outputs.len();
-    }
-
-    /// Runs the deferred work, as the server does before it waits for the next event (`clusterBeforeSleep`).
-    pub(super) fn finish(&mut self) {
-        let (mut save, mut fsync, mut again) = (false, false, false);
-        // Each round runs the work that the previous one deferred. A waiting manual failover defers itself every time,
-        // so it is left for the next input.
-        for _ in 0..4 {
-            let todo = core::mem::take(&mut self.todo);
-            if todo == Todo::default() {
-                break;
-            }
-            if todo.manual_failover && !again {
-                if self.myself().is_replica() {
-                    self.handle_manual_failover();
-                    self.handle_failover();
-                }
-                again = core::mem::take(&mut self.todo.manual_failover);
-            } else if todo.failover {
-                self.handle_failover();
-            }
-            if todo.update_state {
-                self.update_state();
-            }
-            save |= todo.save;
-            fsync |= todo.save && todo.fsync;
-        }
-        self.todo.manual_failover |= again;
-        if save {
-            self.save(fsync);
-        }
-    }
-
-    /// Queues a write of `nodes.conf`. A write with fsync goes before all other outputs of the current input.
-    pub(super) fn save(&mut self, fsync: bool) {
-        if self.queued[1] || (!fsync && self.queued[0]) {
-            return;
-        }
-        self.queued[usize::from(fsync)] = true;
-        match fsync {
-            true => self
-                .outputs
-                .insert(self.input_start.min(self.outputs.len()), Item::Persist { fsync }),
-            false => self.outputs.push_back(Item::Persist { fsync }),
-        }
+        self.outbox.begin_input();
     }
 
     fn find_link(&self, link: LinkId) -> Result<(), Error> {
         self.links
+            .open
             .contains_key(&link)
             .then_some(())
             .ok_or(Error::UnknownLink(link))
     }
 
     pub(super) fn push(&mut self, output: Output) {
-        self.outputs.push_back(Item::Output(output));
+        self.outbox.push(output);
     }
 
     pub(super) fn trace(&mut self, trace: impl FnOnce(&Self) -> Trace) {

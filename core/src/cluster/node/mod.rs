@@ -69,12 +69,16 @@
 mod commands;
 mod config;
 mod cron;
+mod deferred;
 mod failover;
 mod gossip;
 mod machine;
 mod nodes_conf;
+mod outbox;
 mod peers;
 mod reports;
+#[cfg(feature = "serde")]
+mod saved;
 mod slots;
 
 pub use config::{Config, Profile};

@@ -27,13 +27,14 @@ impl Node {
                 reason,
             })?;
         }
-        self.me = found.ok_or_else(|| Error::Line {
+        let me = found.ok_or_else(|| Error::Line {
             line: text.lines().count(),
             text: String::new(),
             reason: "expected a line with the flag myself".into(),
         })?;
+        self.peers.set_me(me);
         // A config epoch exceeds the current epoch only if the file was edited by hand.
-        self.current_epoch = self.max_epoch();
+        self.epochs.raise_to(self.max_epoch());
         Ok(())
     }
 
@@ -44,8 +45,8 @@ impl Node {
             };
             let value = number(value.as_bytes()).ok_or("expected a number")?;
             match name.to_ascii_lowercase().as_str() {
-                "currentepoch" => self.current_epoch = value,
-                "lastvoteepoch" => self.last_vote_epoch = value,
+                "currentepoch" => self.epochs.raise_to(value),
+                "lastvoteepoch" => self.epochs.record_vote(value),
                 _ => {}
             }
         }
@@ -61,8 +62,7 @@ impl Node {
         self.load_flags(index, flags, found)?;
         if *master != "-" {
             let master = self.find_or_add_peer(master)?;
-            self.peers[index].replica_of = Some(master);
-            self.add_replica(master, index);
+            self.peers.set_master(index, Some(master));
         }
         let now = self.now;
         let (ping, pong, epoch): (u64, u64, u64) = match (
@@ -74,12 +74,10 @@ impl Node {
             _ => return Err("expected numbers for ping, pong and epoch".into()),
         };
         let peer = &mut self.peers[index];
-        peer.ping_sent = if ping == 0 { 0 } else { now };
-        peer.pong_received = if pong == 0 { 0 } else { now };
-        peer.config_epoch = match peer.is_replica() && peer.replica_of.is_some() {
-            true => 0,
-            false => epoch,
-        };
+        peer.record_pong(if pong == 0 { 0 } else { now });
+        peer.record_ping(if ping == 0 { 0 } else { now });
+        let has_master = peer.is_replica() && peer.replica_of.is_some();
+        peer.set_config_epoch(if has_master { 0 } else { epoch });
         slots.iter().try_for_each(|word| self.load_slots(index, word))
     }
 
@@ -111,17 +109,18 @@ impl Node {
             None => port.saturating_add(10_000),
         };
         let peer = &mut self.peers[index];
-        ip.clone_into(&mut peer.ip);
-        peer.port = port;
-        peer.bus_port = bus_port;
-        parts.next().unwrap_or("").clone_into(&mut peer.hostname);
+        peer.set_hostname(parts.next().unwrap_or("").into());
+        let mut client_port = port;
         for field in parts {
             match field.strip_prefix("tls-port=") {
                 // A TLS-only server writes 0 as the plaintext port.
-                Some(tls_port) if port == 0 => peer.port = number(tls_port.as_bytes()).ok_or("expected a TLS port")?,
-                _ => peer.labels.load(field)?,
+                Some(tls_port) if port == 0 => {
+                    client_port = number(tls_port.as_bytes()).ok_or("expected a TLS port")?
+                }
+                _ => peer.labels_mut().load(field)?,
             }
         }
+        peer.set_address(ip.into(), client_port, 0, bus_port);
         Ok(())
     }
 
@@ -140,7 +139,7 @@ impl Node {
                 "slave" => NodeFlags::REPLICA,
                 "fail?" => NodeFlags::PFAIL,
                 "fail" => {
-                    self.peers[index].fail_time = now;
+                    self.peers[index].mark_failed(now);
                     NodeFlags::FAIL
                 }
                 "handshake" => NodeFlags::HANDSHAKE,
@@ -166,17 +165,17 @@ impl Node {
             let open = open.strip_suffix(']').ok_or(expected)?;
             if let Some((number, peer)) = open.split_once("->-") {
                 let (number, peer) = (slot(number)?, self.find_or_add_peer(peer)?);
-                self.migrating.insert(number, peer);
+                self.open_slots.start_migration(number, peer);
             } else {
                 let (number, peer) = open.split_once("-<-").ok_or(expected)?;
                 let (number, peer) = (slot(number)?, self.find_or_add_peer(peer)?);
-                self.importing.insert(number, peer);
+                self.open_slots.start_import(number, peer);
             }
             return Ok(());
         }
         let (first, last) = word.split_once('-').unwrap_or((word, word));
         for slot in slot(first)?..=slot(last)? {
-            if self.owners.get(slot).is_some() {
+            if self.slots.owners.get(slot).is_some() {
                 return Err("slot is already assigned".into());
             }
             self.add_slot(index, slot);

@@ -2,6 +2,7 @@
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeSet;
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -11,6 +12,7 @@ use super::sentinel::integer;
 use super::sessions::{array, bulk, bulks, text};
 use super::table::{self, CATEGORIES, Command};
 use super::users::{DEFAULT_USER, User, is_category};
+use crate::parts::part;
 use crate::resp::Value;
 use crate::sentinel::machine::{ClientId, Millis, Sentinel};
 
@@ -28,6 +30,14 @@ pub(crate) struct Denial {
     at: Millis,
 }
 
+part! {
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct AclLog(AclLogFields) {
+        /// Newest first, and at most `MAX_DENIALS`.
+        denials: VecDeque<Denial>,
+    }
+}
+
 impl Sentinel {
     /// Returns a client's user, or `None` if it must authenticate first.
     pub(crate) fn user_of(&self, client: ClientId) -> Option<&str> {
@@ -43,7 +53,7 @@ impl Sentinel {
         now: Millis,
     ) -> Result<(), Refusal> {
         let name = self.user_of(client).unwrap_or_default();
-        let Some((reason, object)) = self.acl.users.get(name).and_then(|user| user.denial(command, args)) else {
+        let Some((reason, object)) = self.users.by_name.get(name).and_then(|user| user.denial(command, args)) else {
             return Ok(());
         };
         let refusal = match reason {
@@ -57,7 +67,7 @@ impl Sentinel {
 
     fn log_denial(&mut self, parts: [&str; 3], at: Millis) {
         let [reason, object, user] = parts.map(|part| part.chars().take(MAX_DENIALS).collect::<String>());
-        let log = &mut self.connections.denials;
+        let log = &mut self.acl_log.edit().denials;
         let is_same = |other: &Denial| (&other.reason, &other.object, &other.user) == (&reason, &object, &user);
         let earlier = log.iter().position(is_same).and_then(|index| log.remove(index));
         log.push_front(Denial {
@@ -91,8 +101,7 @@ impl Sentinel {
                 "WRONGPASS invalid username-password pair or user is disabled.",
             ));
         }
-        self.clients.entry(client).or_default().authenticated = true;
-        self.connection(client, now).user = Some(name);
+        self.log_in(client, name, now);
         Ok(ok())
     }
 
@@ -100,7 +109,7 @@ impl Sentinel {
     pub(crate) fn acl_subcommand(&mut self, client: ClientId, subcommand: &str, args: &[&[u8]], now: Millis) -> Answer {
         let words: Vec<String> = args.iter().map(|arg| text(arg)).collect();
         let names = || {
-            let names = self.acl.users.keys().map(String::as_str);
+            let names = self.users.by_name.keys().map(String::as_str);
             names.chain([DEFAULT_USER]).collect::<BTreeSet<&str>>().into_iter()
         };
         match (subcommand, &words[..]) {
@@ -140,7 +149,8 @@ impl Sentinel {
             .map_err(|reason| Refusal(format!("ERR {reason}")))?;
         let lost_channel = |sentinel: &Self, other: ClientId| {
             let session = sentinel
-                .clients
+                .sessions
+                .by_client
                 .get(&other)
                 .filter(|_| sentinel.user_of(other) == Some(name));
             session.is_some_and(|session| {
@@ -161,7 +171,7 @@ impl Sentinel {
         }
         let mut count = 0;
         for name in names {
-            if self.acl.users.remove(name).is_some() {
+            if self.users.remove(name) {
                 self.kill_clients(client, |sentinel, other| sentinel.user_of(other) == Some(name));
                 self.flush();
                 count += 1;
@@ -214,15 +224,11 @@ impl Sentinel {
 
     fn denials_value(&mut self, client: ClientId, argument: Option<&[u8]>, now: Millis) -> Answer {
         if argument.is_some_and(|word| any_of(word, &["reset"])) {
-            self.connections.denials.clear();
+            self.acl_log.edit().denials.clear();
             return Ok(ok());
         }
         let count = argument.map_or(Some(10), integer).ok_or_else(Refusal::not_an_integer)?;
-        let denials = self
-            .connections
-            .denials
-            .iter()
-            .take(usize::try_from(count).unwrap_or(0));
+        let denials = self.acl_log.denials.iter().take(usize::try_from(count).unwrap_or(0));
         Ok(array(denials.map(|denial| {
             let fields = [
                 ("count", Value::Integer(denial.count)),

@@ -1,32 +1,42 @@
 //! Client connections, and the `CLIENT` command.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::acl::Denial;
 use super::dispatch::{Answer, Refusal, any_of, ok};
 use super::sentinel::integer;
 use super::sessions::{array, bulk, bulks, text};
 use super::table;
+use super::table::Command;
 use super::users::DEFAULT_USER;
+use crate::parts::part;
 use crate::resp::Value;
-use crate::sentinel::machine::{ClientId, Millis, Output, Sentinel};
+use crate::sentinel::machine::{ClientId, Millis, Sentinel};
+use crate::sentinel::reports::output::Output;
 
 const DEFAULT_MAX_CLIENTS: u32 = 10_000;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Connections {
-    pub(crate) open: BTreeMap<ClientId, Connection>,
-    /// `maxclients`, if a line has set it.
-    pub(crate) max_clients: Option<u32>,
-    /// The entries of `ACL LOG`, newest first.
-    pub(crate) denials: VecDeque<Denial>,
+part! {
+    /// The connections of clients.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Connections(ConnectionsFields) {
+        open: BTreeMap<ClientId, Connection>,
+        /// `maxclients`, if a line has set it.
+        max_clients: Option<u32>,
+    }
 }
 
 impl Connections {
+    pub(crate) fn set_limit(&mut self, limit: u32) {
+        self.edit().max_clients = Some(limit);
+    }
+
+    pub(crate) fn remove(&mut self, client: ClientId) {
+        self.edit().open.remove(&client);
+    }
+
     pub(crate) fn limit(&self) -> u32 {
         self.max_clients.unwrap_or(DEFAULT_MAX_CLIENTS)
     }
@@ -41,12 +51,12 @@ pub(crate) struct Connection {
     /// The authenticated user, or `None` before authentication.
     pub(crate) user: Option<String>,
     opened_at: Millis,
-    pub(crate) active_at: Millis,
-    pub(crate) last_command: String,
+    active_at: Millis,
+    last_command: String,
     /// The number of upcoming replies to drop because of `CLIENT REPLY`.
-    pub(crate) skipped_replies: u64,
+    skipped_replies: u64,
     /// Whether the client has killed its own connection, which is closed after the reply.
-    pub(crate) is_killed: bool,
+    is_killed: bool,
 }
 
 impl Sentinel {
@@ -60,15 +70,57 @@ impl Sentinel {
         }
     }
 
-    pub(crate) fn connection(&mut self, client: ClientId, now: Millis) -> &mut Connection {
+    pub(crate) fn record_activity(&mut self, client: ClientId, now: Millis) {
+        self.connection(client, now).active_at = now;
+    }
+
+    pub(crate) fn record_command(&mut self, client: ClientId, command: Command, now: Millis) {
+        let last = &mut self.connection(client, now).last_command;
+        last.clear();
+        last.push_str(command.name);
+        last.extend(command.subcommand.into_iter().flat_map(|subcommand| ["|", subcommand]));
+    }
+
+    pub(crate) fn log_in(&mut self, client: ClientId, user: String, now: Millis) {
+        self.sessions.mark_authenticated(client);
+        self.connection(client, now).user = Some(user);
+    }
+
+    /// Sends a reply, unless `CLIENT REPLY` drops it.
+    pub(crate) fn answer(&mut self, client: ClientId, answer: Answer) {
+        let value = answer.unwrap_or_else(|Refusal(text)| {
+            // An error reply must be a single line.
+            Value::SimpleError(text.replace(['\r', '\n'], " ").into())
+        });
+        let connection = self.connections.edit().open.get_mut(&client);
+        let is_killed = connection.as_ref().is_some_and(|connection| connection.is_killed);
+        match connection.filter(|connection| connection.skipped_replies > 0) {
+            Some(connection) => connection.skipped_replies -= 1,
+            None => self.push_reply(client, value),
+        }
+        if is_killed {
+            self.close_client(client);
+        }
+    }
+
+    fn connection(&mut self, client: ClientId, now: Millis) -> &mut Connection {
         // In saved states of earlier releases, only the session records authentication.
-        let is_default = self.is_default_user_open() || self.clients.get(&client).is_some_and(|one| one.authenticated);
-        self.connections.open.entry(client).or_insert_with(|| Connection {
-            user: is_default.then(|| DEFAULT_USER.into()),
-            opened_at: now,
-            active_at: now,
-            ..Connection::default()
-        })
+        let is_default = self.is_default_user_open()
+            || self
+                .sessions
+                .by_client
+                .get(&client)
+                .is_some_and(|one| one.authenticated);
+        self.connections
+            .edit()
+            .open
+            .entry(client)
+            .or_insert_with(|| Connection {
+                user: is_default.then(|| DEFAULT_USER.into()),
+                opened_at: now,
+                active_at: now,
+                ..Connection::default()
+            })
     }
 
     pub(crate) fn close_client(&mut self, client: ClientId) {
@@ -81,7 +133,7 @@ impl Sentinel {
         let clients = self.connections.open.keys().copied();
         let killed: Vec<ClientId> = clients.filter(|client| matches(self, *client)).collect();
         for &client in &killed {
-            match self.connections.open.get_mut(&client) {
+            match self.connections.edit().open.get_mut(&client) {
                 Some(connection) if client == caller => connection.is_killed = true,
                 _ => self.close_client(client),
             }
@@ -153,7 +205,8 @@ impl Sentinel {
 
     fn client_type(&self, client: ClientId) -> &'static str {
         match self
-            .clients
+            .sessions
+            .by_client
             .get(&client)
             .is_some_and(|session| session.subscriptions() > 0)
         {
@@ -167,7 +220,7 @@ impl Sentinel {
         let Some(connection) = self.connections.open.get(&client) else {
             return String::new();
         };
-        let session = self.clients.get(&client).cloned().unwrap_or_default();
+        let session = self.sessions.by_client.get(&client).cloned().unwrap_or_default();
         let seconds = |since: Millis| now.saturating_sub(since) / 1_000;
         format!(
             "id={client} addr={} name={} age={} idle={} flags={} db=0 sub={} psub={} cmd={} user={} resp={}\n",

@@ -5,11 +5,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::sessions::{Session, bulk};
+use super::sessions::bulk;
 use super::table::{self, Command};
 use crate::resp::{Bytes, Value};
-use crate::sentinel::machine::{ClientId, Millis, Output, Sentinel};
+use crate::sentinel::machine::{ClientId, Millis, Sentinel};
 use crate::sentinel::monitoring::hello::HELLO_CHANNEL;
+use crate::sentinel::reports::output::Output;
 
 /// The text of an error reply, worded as in Redis.
 pub(crate) struct Refusal(pub(crate) String);
@@ -40,7 +41,7 @@ impl Sentinel {
         let command = match self.admit(client, argv, now) {
             Ok(command) => command,
             Err(refusal) => {
-                self.missing_scripts.clear();
+                self.scripts.forget_missing();
                 return self.answer(client, Err(refusal));
             }
         };
@@ -48,7 +49,7 @@ impl Sentinel {
         if may_wait && let Some(host) = self.name_to_resolve(command, args) {
             return self.defer_command(client, host, argv);
         }
-        let changes = self.changes();
+        let changes = self.outbox.changes;
         let answer = match (command.name, command.subcommand, args) {
             ("subscribe" | "psubscribe", ..) => return self.subscribe(client, command.name, args),
             ("unsubscribe" | "punsubscribe", ..) => return self.unsubscribe(client, command.name, args),
@@ -68,24 +69,21 @@ impl Sentinel {
             },
             _ => Err(table::wrong_arity(command.name)),
         };
-        self.missing_scripts.clear();
-        if self.changes() != changes && answer.as_ref().is_ok_and(|value| *value == ok()) {
-            self.confirm_when_saved(client);
+        self.scripts.forget_missing();
+        if self.outbox.changes != changes && answer.as_ref().is_ok_and(|value| *value == ok()) {
+            self.outbox.confirm_when_saved(client);
         }
         self.answer(client, answer);
     }
 
     /// Checks that a command is well formed and that this connection may run it.
     fn admit(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) -> Result<Command, Refusal> {
-        self.connection(client, now).active_at = now;
+        self.record_activity(client, now);
         if self.user_of(client).is_none() && !any_of(argv[0], &["auth", "hello"]) {
             return Err(Refusal::new("NOAUTH Authentication required."));
         }
         let command = table::check(argv)?;
-        let last = &mut self.connection(client, now).last_command;
-        last.clear();
-        last.push_str(command.name);
-        last.extend(command.subcommand.into_iter().flat_map(|subcommand| ["|", subcommand]));
+        self.record_command(client, command, now);
         self.authorize(client, command, &argv[1..], now)?;
         if self.is_resp2_subscriber(client) && command.name != "ping" && !command.name.ends_with("subscribe") {
             return Err(Refusal(format!(
@@ -99,28 +97,15 @@ impl Sentinel {
 
     /// Returns whether the client is in RESP2 subscriber mode, where replies cannot be distinguished from messages.
     fn is_resp2_subscriber(&self, client: ClientId) -> bool {
-        let session = self.clients.get(&client);
+        let session = self.sessions.by_client.get(&client);
         session.is_some_and(|session| session.subscriptions() > 0 && !session.resp3)
     }
 
-    pub(crate) fn answer(&mut self, client: ClientId, answer: Answer) {
-        let value = answer.unwrap_or_else(|Refusal(text)| {
-            // An error reply must be a single line.
-            Value::SimpleError(text.replace(['\r', '\n'], " ").into())
-        });
-        let connection = self.connections.open.get_mut(&client);
-        let is_killed = connection.as_ref().is_some_and(|connection| connection.is_killed);
-        match connection.filter(|connection| connection.skipped_replies > 0) {
-            Some(connection) => connection.skipped_replies -= 1,
-            None => self.push_reply(client, value),
-        }
-        if is_killed {
-            self.close_client(client);
-        }
-    }
-
     pub(crate) fn speaks_resp3(&self, client: ClientId) -> bool {
-        self.clients.get(&client).is_some_and(|session| session.resp3)
+        self.sessions
+            .by_client
+            .get(&client)
+            .is_some_and(|session| session.resp3)
     }
 
     /// Returns key-value pairs as a map in RESP3, or as a flat array in RESP2.
@@ -161,7 +146,11 @@ impl Sentinel {
     }
 
     fn role_command(&self) -> Value {
-        let names = self.masters.iter().map(|&group| bulk(&self.groups[group].config.name));
+        let names = self
+            .groups
+            .by_name
+            .iter()
+            .map(|&group| bulk(&self.groups[group].config.name));
         let names: Vec<Value> = names.collect();
         Value::Array(Vec::from([bulk("sentinel"), Value::Array(names.into())]).into())
     }
@@ -205,7 +194,7 @@ impl Sentinel {
         if let Some(name) = new_name {
             self.set_client_name(client, name, now)?;
         }
-        self.clients.entry(client).or_default().resp3 = resp3;
+        self.sessions.set_resp3(client, resp3);
         let pairs = Vec::from([
             (bulk("server"), bulk("redis")),
             (bulk("version"), bulk("7.0.15")),
@@ -215,66 +204,6 @@ impl Sentinel {
             (bulk("modules"), Value::Array(Vec::new().into())),
         ]);
         Ok(self.pairs(client, pairs))
-    }
-
-    // ---- subscriptions
-
-    fn subscribe(&mut self, client: ClientId, command: &str, channels: &[&[u8]]) {
-        for channel in channels {
-            self.change_subscription(client, command, Some(channel), |session| {
-                let set = if command == "subscribe" {
-                    &mut session.channels
-                } else {
-                    &mut session.patterns
-                };
-                set.insert((*channel).to_vec());
-            });
-        }
-    }
-
-    fn unsubscribe(&mut self, client: ClientId, command: &str, channels: &[&[u8]]) {
-        let set = |session: &mut Session| match command {
-            "unsubscribe" => core::mem::take(&mut session.channels),
-            _ => core::mem::take(&mut session.patterns),
-        };
-        let known = self
-            .clients
-            .get(&client)
-            .cloned()
-            .map(|mut session| set(&mut session))
-            .unwrap_or_default();
-        let channels: Vec<Vec<u8>> = match channels {
-            [] => known.into_iter().collect(),
-            _ => channels.iter().map(|channel| channel.to_vec()).collect(),
-        };
-        if channels.is_empty() {
-            self.change_subscription(client, command, None, |_| {});
-        }
-        for channel in channels {
-            self.change_subscription(client, command, Some(&channel), |session| {
-                let set = if command == "unsubscribe" {
-                    &mut session.channels
-                } else {
-                    &mut session.patterns
-                };
-                set.remove(&channel);
-            });
-        }
-    }
-
-    fn change_subscription(
-        &mut self,
-        client: ClientId,
-        command: &str,
-        channel: Option<&[u8]>,
-        change: impl FnOnce(&mut Session),
-    ) {
-        let session = self.clients.entry(client).or_default();
-        change(session);
-        let count = i64::try_from(session.subscriptions()).unwrap_or(i64::MAX);
-        let channel = channel.map_or(Value::Null, |channel| Value::BulkString(channel.into()));
-        let value = session.push(Vec::from([bulk(command), channel, Value::Integer(count)]));
-        self.push_reply(client, value);
     }
 }
 

@@ -13,12 +13,6 @@ use crate::sentinel::monitoring::instance::Flags;
 use crate::text::glob;
 
 impl Sentinel {
-    /// Reports the CPU time that the process has used, in microseconds. `INFO` has a `cpu` section only after this
-    /// call.
-    pub fn cpu_used(&mut self, user_us: u64, system_us: u64) {
-        *self.cpu_us = Some((user_us, system_us));
-    }
-
     /// Returns the reply to `INFO` (`sentinelInfoCommand`).
     pub(crate) fn info_command(&self, args: &[&[u8]], now: Millis) -> Value {
         let all = args.is_empty() || args.iter().any(|arg| any_of(arg, &["all", "default", "everything"]));
@@ -47,22 +41,23 @@ impl Sentinel {
     }
 
     fn info_sentinel(&self, now: Millis) -> String {
-        let tilt_seconds = if self.tilt {
-            now.saturating_sub(self.tilt_start) / 1_000
+        let tilt_seconds = if self.tilt.is_on {
+            now.saturating_sub(self.tilt.since) / 1_000
         } else {
             -1
         };
-        let simulated = u8::from(self.crash_after_election) | u8::from(self.crash_after_promotion) << 1;
+        let simulated =
+            u8::from(self.simulated_failures.after_election) | u8::from(self.simulated_failures.after_promotion) << 1;
         let mut text = format!(
             "# Sentinel\r\nsentinel_masters:{}\r\nsentinel_tilt:{}\r\nsentinel_tilt_since_seconds:{tilt_seconds}\r\n\
              sentinel_running_scripts:{}\r\nsentinel_scripts_queue_length:{}\r\n\
              sentinel_simulate_failure_flags:{simulated}\r\n",
-            self.masters.len(),
-            u8::from(self.tilt),
+            self.groups.by_name.len(),
+            u8::from(self.tilt.is_on),
             self.scripts.running(),
             self.scripts.queue.len()
         );
-        for (at, &group) in self.masters.iter().enumerate() {
+        for (at, &group) in self.groups.by_name.iter().enumerate() {
             let state = &self.groups[group];
             let master = &self.instances[state.master];
             let status = if master.is(Flags::O_DOWN) {

@@ -4,14 +4,15 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::dispatch::{Answer, Refusal, any_of, ok};
+use super::dispatch::{Answer, Refusal, ok};
 use super::sessions::{bulk, text};
 use super::table::{self, Command};
 use crate::resp::{Bytes, Value};
 use crate::sentinel::configuration::settings::{MasterConfig, Profile};
+use crate::sentinel::failover::state::FailoverState;
 use crate::sentinel::machine::{ClientId, Millis, NEVER, Sentinel};
 use crate::sentinel::monitoring::groups::{AddError, Keep};
-use crate::sentinel::monitoring::instance::{FailoverState, Flags, InstanceKind, Role};
+use crate::sentinel::monitoring::instance::{Flags, InstanceKind, Role};
 use crate::sentinel::reports::events::EventKind;
 use crate::text::glob;
 
@@ -25,7 +26,7 @@ impl Sentinel {
     ) -> Answer {
         match (subcommand, args) {
             ("masters", []) => {
-                let masters = self.masters.iter().map(|&group| self.groups[group].master);
+                let masters = self.groups.by_name.iter().map(|&group| self.groups[group].master);
                 Ok(self.instances_value(client, masters, now))
             }
             ("master", [name]) => {
@@ -134,11 +135,11 @@ impl Sentinel {
 
     fn reset(&mut self, pattern: &[u8], now: Millis) -> Value {
         let mut count = 0;
-        for at in 0..self.masters.len() {
-            let group = self.masters[at];
+        for at in 0..self.groups.by_name.len() {
+            let group = self.groups.by_name[at];
             if glob(pattern, self.groups[group].config.name.as_bytes()) {
                 let state = &self.groups[group];
-                if self.config.profile == Profile::Strict && state.failover_state >= FailoverState::ReconfSlaves {
+                if self.config.profile == Profile::Strict && state.failover.state >= FailoverState::ReconfSlaves {
                     // Redis would revert to the old master, which would then have the new master's epoch.
                     self.switch_to_promoted(group, now);
                 }
@@ -169,7 +170,7 @@ impl Sentinel {
             return Err(Refusal::new("NOGOODSLAVE No suitable replica to promote"));
         }
         self.start_failover(group, now);
-        self.instances[master].flags |= kind;
+        self.instances[master].set(kind);
         if self.is_coordinated(group) {
             self.ask_other_sentinels(group, true, now);
         }
@@ -214,7 +215,7 @@ impl Sentinel {
             });
             return Ok(down_reply(false, None, 0));
         };
-        let down = !self.tilt && self.instances[self.groups[group].master].is(Flags::S_DOWN);
+        let down = !self.tilt.is_on && self.instances[self.groups[group].master].is(Flags::S_DOWN);
         if run_id == b"*" {
             return Ok(down_reply(down, None, 0));
         }
@@ -233,23 +234,6 @@ impl Sentinel {
             Err(_) if self.speaks_resp3(client) => Value::Null,
             Err(_) => Value::NullArray,
         }
-    }
-
-    fn simulate_failure(&mut self, kinds: &[&[u8]]) -> Answer {
-        (self.crash_after_election, self.crash_after_promotion) = (false, false);
-        for kind in kinds {
-            if any_of(kind, &["crash-after-election"]) {
-                self.crash_after_election = true;
-            } else if any_of(kind, &["crash-after-promotion"]) {
-                self.crash_after_promotion = true;
-            } else if any_of(kind, &["help"]) {
-                let kinds = ["crash-after-election", "crash-after-promotion"];
-                return Ok(Value::Array(kinds.map(bulk).into()));
-            } else {
-                return Err(Refusal::new("ERR Unknown failure simulation specified"));
-            }
-        }
-        Ok(ok())
     }
 
     fn pending_scripts(&self, client: ClientId, now: Millis) -> Value {
@@ -316,7 +300,7 @@ impl Sentinel {
         field("link-pending-commands", &link.pending_commands().to_string());
         field("link-refcount", &link.users.to_string());
         if instance.is(Flags::FAILOVER_IN_PROGRESS) {
-            field("failover-state", state.failover_state.name());
+            field("failover-state", state.failover.state.name());
         }
         let ago = |time: Millis| since(time, now).to_string();
         field("last-ping-sent", &link.act_ping.map_or_else(|| "0".into(), ago));

@@ -11,7 +11,7 @@ use super::sessions::bulk;
 use crate::resp::Value;
 use crate::sentinel::configuration::file::HIDDEN;
 use crate::sentinel::configuration::settings::Config;
-use crate::sentinel::machine::{ClientId, Millis, NEVER, Sentinel};
+use crate::sentinel::machine::{ClientId, Millis, Sentinel};
 use crate::sentinel::reports::events::EventKind;
 use crate::text::glob;
 
@@ -73,13 +73,13 @@ impl Sentinel {
         let positive = || number.filter(|number| *number > 0).ok_or_else(bad);
         let count = || positive().and_then(|number| u32::try_from(number).map_err(|_| bad()));
         let denied = self.config.deny_scripts_reconfig;
-        let is_missing = self.missing_scripts.iter().any(|path| path == value);
+        let is_missing = self.scripts.missing.iter().any(|path| path == value);
         let missing = |script| {
             Err(Refusal(format!(
                 "ERR {script} script seems non existing or non executable"
             )))
         };
-        let config = &mut self.groups[group].config;
+        let config = self.groups[group].config_mut();
         match canonical_name(&option.to_ascii_lowercase()) {
             "down-after-milliseconds" => {
                 config.down_after = positive()?;
@@ -133,8 +133,8 @@ impl Sentinel {
     }
 
     fn drop_sentinel_links(&mut self) {
-        for at in 0..self.masters.len() {
-            for index in self.groups[self.masters[at]].sentinels.clone() {
+        for at in 0..self.groups.by_name.len() {
+            for index in self.groups[self.groups.by_name[at]].sentinels.clone() {
                 self.close_link(self.instances[index].link);
             }
         }
@@ -222,7 +222,7 @@ impl Sentinel {
             })?;
         }
         // The cached due times may now be too late.
-        self.due.fill(NEVER);
+        self.schedule.wake_all();
         Ok(ok())
     }
 }

@@ -8,20 +8,35 @@ use alloc::vec::Vec;
 
 use super::table::{self, CATEGORIES, Command};
 use crate::added::Added;
+use crate::parts::part;
 use crate::sentinel::configuration::file::{HIDDEN, format_line};
 use crate::sentinel::machine::Sentinel;
 use crate::text::glob;
 
 pub(crate) const DEFAULT_USER: &str = "default";
 
-/// The access rules that [`Config`](crate::sentinel::Config) does not hold.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Acl {
-    /// The default user is here only if it differs from what `requirepass` implies.
-    pub(crate) users: BTreeMap<String, User>,
-    /// Whether `requirepass` came from a line, and so belongs to the persisted lines.
-    pub(crate) persists_requirepass: bool,
+part! {
+    /// The access rules that [`Config`](crate::sentinel::Config) does not hold.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+    struct Users(UsersFields) {
+        /// The default user is here only if it differs from what `requirepass` implies.
+        #[cfg_attr(feature = "serde", serde(rename = "users"))]
+        by_name: BTreeMap<String, User>,
+        /// Whether `requirepass` came from a line, and so belongs to the persisted lines.
+        persists_requirepass: bool,
+    }
+}
+
+impl Users {
+    pub(crate) fn persist_requirepass(&mut self) {
+        self.edit().persists_requirepass = true;
+    }
+
+    /// Removes a user. Returns whether it was found.
+    pub(crate) fn remove(&mut self, name: &str) -> bool {
+        self.edit().by_name.remove(name).is_some()
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -272,19 +287,19 @@ pub(crate) fn is_category(name: &str) -> bool {
 impl Sentinel {
     pub(crate) fn user(&self, name: &str) -> Option<User> {
         let implied = || (name == DEFAULT_USER).then(|| User::implied_by(self.config.requirepass.as_deref()));
-        self.acl.users.get(name).cloned().or_else(implied)
+        self.users.by_name.get(name).cloned().or_else(implied)
     }
 
     pub(crate) fn set_user(&mut self, name: &str, user: User) {
-        self.acl.users.remove(name);
+        self.users.remove(name);
         if self.user(name).as_ref() != Some(&user) {
-            self.acl.users.insert(name.to_owned(), user);
+            self.users.edit().by_name.insert(name.to_owned(), user);
         }
     }
 
     /// Returns whether clients act as the default user without authenticating.
     pub(crate) fn is_default_user_open(&self) -> bool {
-        match self.acl.users.get(DEFAULT_USER) {
+        match self.users.by_name.get(DEFAULT_USER) {
             Some(user) => user.is_enabled && user.has_nopass,
             None => self.config.requirepass.is_none(),
         }
@@ -297,7 +312,7 @@ impl Sentinel {
         // Redis writes `user default on nopass` by itself, which then overrides a `requirepass` that is added later.
         // Here `requirepass` wins.
         if let Some(password) = self.config.requirepass.as_ref().filter(|_| name == DEFAULT_USER)
-            && (user.has_nopass || !self.acl.persists_requirepass)
+            && (user.has_nopass || !self.users.persists_requirepass)
         {
             (user.has_nopass, user.passwords) = (false, Vec::from([sha256(password.as_bytes())]));
         }

@@ -27,7 +27,7 @@ impl Sentinel {
         line(&["deny-scripts-reconfig", yes_no(config.deny_scripts_reconfig)]);
         line(&["resolve-hostnames", yes_no(config.resolve_hostnames)]);
         line(&["announce-hostnames", yes_no(config.announce_hostnames)]);
-        for &group in &self.masters {
+        for &group in &self.groups.by_name {
             let state = &self.groups[group];
             let config = &state.config;
             let name = &*config.name;
@@ -63,7 +63,7 @@ impl Sentinel {
                 line(&["rename-command", name, from, to]);
             }
             line(&["config-epoch", name, &state.config_epoch.to_string()]);
-            line(&["leader-epoch", name, &state.leader_epoch.to_string()]);
+            line(&["leader-epoch", name, &state.ballot.epoch.to_string()]);
             for &index in &state.replicas {
                 let own = &self.instances[index].address;
                 // The promoted replica is already written as the master, so list the old master instead.
@@ -87,7 +87,7 @@ impl Sentinel {
                 ]);
             }
         }
-        line(&["current-epoch", &self.current_epoch.to_string()]);
+        line(&["current-epoch", &self.epoch.current.to_string()]);
         let port = config.announce_port.map(|port| port.to_string());
         let options = [
             ("announce-ip", &config.announce_ip),
@@ -100,9 +100,12 @@ impl Sentinel {
                 line(&[option, value]);
             }
         }
-        let requirepass = config.requirepass.as_deref().filter(|_| self.acl.persists_requirepass);
+        let requirepass = config
+            .requirepass
+            .as_deref()
+            .filter(|_| self.users.persists_requirepass);
         lines.extend(requirepass.map(|password| format_line(["requirepass", password])));
-        lines.extend(self.acl.users.iter().map(|(name, user)| user.line(name)));
+        lines.extend(self.users.by_name.iter().map(|(name, user)| user.line(name)));
         let removed = self
             .configured_masters
             .iter()
@@ -149,12 +152,12 @@ impl Sentinel {
             ("requirepass", [password]) if password.is_empty() => {}
             ("requirepass", [password]) => {
                 self.config.requirepass = Some(password.clone());
-                self.acl.persists_requirepass = true;
+                self.users.persist_requirepass();
             }
             ("user", [name, rules @ ..]) => self.load_user(name, rules)?,
             ("maxclients", [count]) => {
                 let count = count.parse().ok().filter(|count| *count > 0);
-                self.connections.max_clients = Some(count.ok_or("expected a positive integer")?);
+                self.connections.set_limit(count.ok_or("expected a positive integer")?);
             }
             ("requirepass" | "user" | "maxclients", _) => return Err("wrong number of arguments".into()),
             _ => {}
@@ -182,7 +185,7 @@ impl Sentinel {
                 Ok(())
             }
             ("current-epoch", [epoch]) => {
-                self.current_epoch = self.current_epoch.max(number(epoch)?);
+                self.epoch.raise_to(number(epoch)?);
                 Ok(())
             }
             ("announce-ip", [host]) => set(&mut self.config.announce_ip, unless_empty(host)),
@@ -212,7 +215,7 @@ impl Sentinel {
         now: Millis,
     ) -> Result<(), &'static str> {
         let state = &mut self.groups[group];
-        let config = &mut state.config;
+        let config = state.config_mut();
         match (option, values) {
             ("down-after-milliseconds", [value]) => {
                 config.down_after = period(value)?;
@@ -243,12 +246,12 @@ impl Sentinel {
                 Ok(())
             }
             ("config-epoch", [epoch]) => {
-                state.config_epoch = number(epoch)?;
-                self.current_epoch = self.current_epoch.max(state.config_epoch);
+                state.set_config_epoch(number(epoch)?);
+                self.epoch.raise_to(state.config_epoch);
                 Ok(())
             }
             ("leader-epoch", [epoch]) => {
-                state.leader_epoch = number(epoch)?;
+                state.ballot_mut().restore_epoch(number(epoch)?);
                 Ok(())
             }
             ("known-replica" | "known-slave", [host, port]) => {
@@ -270,8 +273,8 @@ impl Sentinel {
 
     /// Emits `+monitor` for every master (`sentinelGenerateInitialMonitorEvents`).
     pub(crate) fn announce_masters(&mut self) {
-        for at in 0..self.masters.len() {
-            self.emit_monitor(self.masters[at]);
+        for at in 0..self.groups.by_name.len() {
+            self.emit_monitor(self.groups.by_name[at]);
         }
     }
 
@@ -290,8 +293,8 @@ impl Sentinel {
             .chain(&state.replicas)
             .chain(&state.sentinels)
         {
-            self.instances[index].down_after = state.config.down_after;
-            self.due[index] = crate::sentinel::machine::NEVER;
+            self.instances[index].set_down_after(state.config.down_after);
+            self.schedule.wake(index);
         }
     }
 }

@@ -6,16 +6,41 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use crate::parts::part;
 use crate::resp::{Bytes, Value};
 use crate::sentinel::configuration::settings::Profile;
+use crate::sentinel::failover::state::FailoverState;
 use crate::sentinel::machine::{Millis, NEVER, Sentinel};
-use crate::sentinel::monitoring::instance::{FailoverState, Flags};
+use crate::sentinel::monitoring::instance::Flags;
 use crate::sentinel::monitoring::links::PendingKind;
 use crate::sentinel::reports::events::EventKind;
 use crate::sentinel::reports::trace::Trace;
 
 /// The range of the random delay that spreads out failover starts, in milliseconds.
 pub(crate) const MAX_DESYNC: u64 = 1_000;
+
+part! {
+    /// This sentinel's vote in the elections about one master.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Ballot(BallotFields) {
+        /// The run ID that it voted for in `epoch`. It is not persisted, and a reset clears it.
+        candidate: Option<String>,
+        /// The epoch of its last vote. It is persisted, and a vote needs a higher one, so no epoch gets two.
+        epoch: u64,
+        /// Whether another sentinel's down report or vote is stored and has yet to expire.
+        has_peer_replies: bool,
+    }
+}
+
+impl Ballot {
+    pub(crate) fn restore_epoch(&mut self, epoch: u64) {
+        self.edit().epoch = epoch;
+    }
+
+    pub(crate) fn forget_candidate(&mut self) {
+        self.edit().candidate = None;
+    }
+}
 
 impl Sentinel {
     /// Asks the other sentinels whether the master is down, and for their votes during a failover
@@ -25,9 +50,9 @@ impl Sentinel {
         let mut has_replies = false;
         let master = self.groups[group].master;
         // A coordinated failover needs votes even though the master is up.
-        let needs_votes = self.is_coordinated(group) && self.groups[group].failover_state == FailoverState::WaitStart;
+        let needs_votes = self.is_coordinated(group) && self.groups[group].failover.state == FailoverState::WaitStart;
         let down = needs_votes || self.instances[master].is(Flags::S_DOWN);
-        if !down && !self.groups[group].has_peer_replies {
+        if !down && !self.groups[group].ballot.has_peer_replies {
             return false;
         }
         let ask_period = self.config.timing.ask;
@@ -37,9 +62,7 @@ impl Sentinel {
             let peer = &mut self.instances[index];
             let elapsed = now.saturating_sub(peer.peer.last_down_reply);
             if elapsed > ask_period.saturating_mul(5) {
-                // The down report and the vote have expired.
-                peer.flags.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
-                peer.peer.leader = None;
+                peer.expire_report();
             }
             has_replies |= peer.is(Flags::MASTER_DOWN) || peer.peer.leader.is_some();
             if !down || self.links[peer.link].disconnected || (!forced && elapsed < ask_period) {
@@ -51,19 +74,19 @@ impl Sentinel {
             };
             self.send(index, PendingKind::Ask, argv);
         }
-        self.groups[group].has_peer_replies = has_replies;
+        self.groups[group].ballot_mut().edit().has_peer_replies = has_replies;
         has_replies || down
     }
 
     fn down_query(&self, group: usize, index: usize) -> Vec<Bytes> {
         let state = &self.groups[group];
         let address = &self.instances[state.master].address;
-        let candidate = state.failover_state > FailoverState::None;
+        let candidate = state.failover.state > FailoverState::None;
         let epoch = match self.config.profile {
             // Redis uses the current epoch, even if another failover attempt has raised it since.
-            Profile::Compat => self.current_epoch,
-            Profile::Strict if candidate => state.failover_epoch,
-            Profile::Strict => self.current_epoch,
+            Profile::Compat => self.epoch.current,
+            Profile::Strict if candidate => state.failover.epoch,
+            Profile::Strict => self.epoch.current,
         };
         Vec::from([
             self.renamed(index, "SENTINEL"),
@@ -86,40 +109,35 @@ impl Sentinel {
         // If this master was never down, the request was about the previous master.
         let was_down = self.instances[self.groups[self.instances[index].group].master].s_down_since != NEVER;
         let peer = &mut self.instances[index];
-        peer.peer.last_down_reply = now;
-        peer.flags.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
-        if *down == 1 {
-            peer.flags |= Flags::MASTER_DOWN;
-            if !was_down {
-                peer.flags |= Flags::STALE_REPORT;
-            }
+        peer.record_report(*down == 1, now);
+        if !was_down {
+            peer.mark_report_stale();
         }
         if &leader[..] != b"*" {
-            peer.peer.leader = Some(String::from_utf8_lossy(leader).into_owned());
-            // Redis stores the value in an unsigned field.
-            peer.peer.leader_epoch = epoch.cast_unsigned();
+            // Redis stores the epoch in an unsigned field.
+            peer.record_vote(String::from_utf8_lossy(leader).into_owned(), epoch.cast_unsigned());
         }
         let group = peer.group;
-        self.groups[group].has_peer_replies = true;
-        self.due[self.groups[group].master] = NEVER;
+        self.groups[group].ballot_mut().edit().has_peer_replies = true;
+        self.schedule.wake(self.groups[group].master);
     }
 
     /// Handles a vote request, and returns the new or existing vote with its epoch (`sentinelVoteLeader`). The reply is
     /// held back until the vote is durable.
     pub(crate) fn vote(&mut self, group: usize, epoch: u64, run_id: &str, now: Millis) -> (Option<String>, u64) {
         let master = self.groups[group].master;
-        if epoch > self.current_epoch {
+        if epoch > self.epoch.current {
             self.adopt_epoch(master, epoch);
         }
         let own = run_id.eq_ignore_ascii_case(&self.config.id);
         let strict = self.config.profile == Profile::Strict;
         // In `strict`, a vote belongs to the requested epoch, even if another master has raised the current epoch.
-        let current = strict || self.current_epoch <= epoch;
-        if self.groups[group].leader_epoch < epoch && current {
-            let vote_epoch = if strict { epoch } else { self.current_epoch };
-            let state = &mut self.groups[group];
-            state.leader = Some(run_id.to_owned());
-            state.leader_epoch = vote_epoch;
+        let current = strict || self.epoch.current <= epoch;
+        if self.groups[group].ballot.epoch < epoch && current {
+            let vote_epoch = if strict { epoch } else { self.epoch.current };
+            let ballot = self.groups[group].ballot_mut().edit();
+            ballot.candidate = Some(run_id.to_owned());
+            ballot.epoch = vote_epoch;
             self.flush();
             self.event(EventKind::VoteForLeader, Some(master), format!("{run_id} {vote_epoch}"));
             self.trace(|sentinel| Trace::VoteGiven {
@@ -129,7 +147,8 @@ impl Sentinel {
             });
             if !own {
                 // Give the candidate time to finish before starting a failover here.
-                self.groups[group].failover_start = now.saturating_add(self.desync());
+                let start = now.saturating_add(self.desync());
+                self.groups[group].failover_mut().postpone(start);
             }
         } else {
             self.trace(|sentinel| {
@@ -138,18 +157,18 @@ impl Sentinel {
                     master: state.config.name.clone(),
                     asked: run_id.to_owned(),
                     asked_epoch: epoch,
-                    vote: state.leader.clone(),
-                    epoch: state.leader_epoch,
+                    vote: state.ballot.candidate.clone(),
+                    epoch: state.ballot.epoch,
                 }
             });
         }
         let state = &self.groups[group];
-        (state.leader.clone(), state.leader_epoch)
+        (state.ballot.candidate.clone(), state.ballot.epoch)
     }
 
     /// Raises the current epoch.
     pub(crate) fn adopt_epoch(&mut self, subject: usize, epoch: u64) {
-        self.current_epoch = epoch;
+        self.epoch.raise_to(epoch);
         self.flush();
         self.event(EventKind::NewEpoch, Some(subject), epoch.to_string());
     }
@@ -161,7 +180,7 @@ impl Sentinel {
     /// Returns the leader of `epoch`, if one is known (`sentinelGetLeader`). Also casts this sentinel's own vote.
     pub(crate) fn leader(&mut self, group: usize, epoch: u64, now: Millis) -> Option<String> {
         let counted_epoch = match self.config.profile {
-            Profile::Compat => self.current_epoch,
+            Profile::Compat => self.epoch.current,
             Profile::Strict => epoch,
         };
         let state = &self.groups[group];

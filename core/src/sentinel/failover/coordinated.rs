@@ -4,9 +4,10 @@
 
 use alloc::string::{String, ToString};
 
+use crate::sentinel::failover::state::FailoverState;
 use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::monitoring::info::Info;
-use crate::sentinel::monitoring::instance::{FailoverState, Flags};
+use crate::sentinel::monitoring::instance::Flags;
 
 impl Sentinel {
     /// Returns whether an instance's last INFO showed support for `FAILOVER`, which Redis has since 6.2.
@@ -16,17 +17,17 @@ impl Sentinel {
     }
 
     pub(crate) fn note_failover_state(&mut self, index: usize, info: &Info<'_>) {
-        let flags = &mut self.instances[index].flags;
+        let instance = &mut self.instances[index];
         match info.failover_state {
-            None | Some("no-failover") => flags.clear(Flags::IN_HANDOVER),
-            Some(_) => *flags |= Flags::IN_HANDOVER,
+            None | Some("no-failover") => instance.clear(Flags::IN_HANDOVER),
+            Some(_) => instance.set(Flags::IN_HANDOVER),
         }
     }
 
     /// Returns whether an instance is known to have paused writes.
     pub(crate) fn is_paused(&self, index: usize) -> bool {
         let instance = &self.instances[index];
-        let waits = self.groups[instance.group].failover_state == FailoverState::WaitPromotion;
+        let waits = self.groups[instance.group].failover.state == FailoverState::WaitPromotion;
         (waits && instance.is(Flags::COORDINATED_FAILOVER)) || instance.is(Flags::IN_HANDOVER)
     }
 

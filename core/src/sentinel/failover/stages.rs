@@ -6,10 +6,12 @@ use alloc::vec::Vec;
 
 use super::coordinated::AFTER_ROLE_CHANGE;
 use crate::sentinel::address::Address;
-use crate::sentinel::machine::{Millis, NEVER, Output, Sentinel};
-use crate::sentinel::monitoring::instance::{FailoverState, Flags};
+use crate::sentinel::failover::state::FailoverState;
+use crate::sentinel::machine::{Millis, Sentinel};
+use crate::sentinel::monitoring::instance::Flags;
 use crate::sentinel::monitoring::links::PendingKind;
 use crate::sentinel::reports::events::EventKind;
+use crate::sentinel::reports::output::Output;
 use crate::sentinel::reports::trace::Trace;
 
 /// The exit code of a simulated failure.
@@ -25,11 +27,11 @@ impl Sentinel {
             return false;
         }
         let until = state
-            .failover_start
+            .failover
+            .start
             .saturating_add(state.config.failover_timeout.saturating_mul(2));
         if now < until {
-            if state.failover_delay_logged != state.failover_start {
-                self.groups[group].failover_delay_logged = state.failover_start;
+            if self.groups[group].failover_mut().mark_delay_traced() {
                 self.trace(|sentinel| Trace::FailoverHeldBack {
                     master: sentinel.groups[group].config.name.clone(),
                     until,
@@ -43,27 +45,21 @@ impl Sentinel {
 
     /// Starts a failover in a new epoch (`sentinelStartFailover`).
     pub(crate) fn start_failover(&mut self, group: usize, now: Millis) {
-        // A peer may have sent the maximum epoch.
-        self.current_epoch = self.current_epoch.saturating_add(1);
-        let epoch = self.current_epoch;
+        let epoch = self.epoch.advance();
         let master = self.groups[group].master;
         self.event(EventKind::NewEpoch, Some(master), epoch.to_string());
         let description = self.describe(master);
         self.event(EventKind::TryFailover, Some(master), description);
         let start = now.saturating_add(self.desync());
-        let state = &mut self.groups[group];
-        state.failover_state = FailoverState::WaitStart;
-        state.failover_epoch = epoch;
-        state.failover_start = start;
-        state.failover_state_change = now;
-        self.instances[master].flags |= Flags::FAILOVER_IN_PROGRESS;
-        self.due[master] = NEVER;
+        self.groups[group].failover_mut().begin(epoch, start, now);
+        self.instances[master].set(Flags::FAILOVER_IN_PROGRESS);
+        self.schedule.wake(master);
         self.schedule_replicas(group);
     }
 
     /// Runs the current stage of a failover (`sentinelFailoverStateMachine`).
     pub(crate) fn failover_step(&mut self, group: usize, now: Millis) {
-        match self.groups[group].failover_state {
+        match self.groups[group].failover.state {
             FailoverState::None | FailoverState::UpdateConfig => {}
             FailoverState::WaitStart => self.wait_start(group, now),
             FailoverState::SelectSlave => self.select_slave(group, now),
@@ -79,36 +75,30 @@ impl Sentinel {
     }
 
     fn since_change(&self, group: usize, now: Millis) -> Millis {
-        now.saturating_sub(self.groups[group].failover_state_change)
-    }
-
-    fn enter(&mut self, group: usize, next: FailoverState, now: Millis) {
-        let state = &mut self.groups[group];
-        state.failover_state = next;
-        state.failover_state_change = now;
+        now.saturating_sub(self.groups[group].failover.state_since)
     }
 
     /// Proceeds once this sentinel is elected, or aborts after the election timeout (`sentinelFailoverWaitStart`).
     fn wait_start(&mut self, group: usize, now: Millis) {
         let master = self.groups[group].master;
-        let leader = self.leader(group, self.groups[group].failover_epoch, now);
+        let leader = self.leader(group, self.groups[group].failover.epoch, now);
         let elected = leader.is_some_and(|leader| leader.eq_ignore_ascii_case(&self.config.id));
         if !elected && !self.instances[master].is(Flags::FORCE_FAILOVER) {
             let state = &self.groups[group];
             let timeout = self.config.timing.election_timeout.min(state.config.failover_timeout);
-            if now.saturating_sub(state.failover_start) > timeout {
+            if now.saturating_sub(state.failover.start) > timeout {
                 self.abort(group, EventKind::AbortNotElected, now);
             }
             return;
         }
         let description = self.describe(master);
         self.event(EventKind::ElectedLeader, Some(master), description.clone());
-        if self.crash_after_election {
+        if self.simulated_failures.after_election {
             self.push(Output::Exit {
                 code: SIMULATED_FAILURE,
             });
         }
-        self.enter(group, FailoverState::SelectSlave, now);
+        self.groups[group].failover_mut().enter(FailoverState::SelectSlave, now);
         self.event(EventKind::SelectSlave, Some(master), description);
     }
 
@@ -119,15 +109,14 @@ impl Sentinel {
         };
         let description = self.describe(replica);
         self.event(EventKind::SelectedSlave, Some(replica), description.clone());
-        self.instances[replica].flags |= Flags::PROMOTED;
-        self.groups[group].promoted = Some(replica);
-        self.enter(group, FailoverState::SendSlaveofNoone, now);
+        self.instances[replica].set(Flags::PROMOTED);
+        self.groups[group].failover_mut().select(replica, now);
         self.event(EventKind::SendSlaveofNoone, Some(replica), description);
     }
 
     /// Sends the promotion command once the required links are connected (`sentinelFailoverSendSlaveOfNoOne`).
     fn send_slaveof_noone(&mut self, group: usize, now: Millis) {
-        let promoted = self.groups[group].promoted;
+        let promoted = self.groups[group].failover.promoted;
         let is_connected = |index: usize| !self.links[self.instances[index].link].disconnected;
         let coordinated = self.is_coordinated(group);
         let ready =
@@ -146,7 +135,9 @@ impl Sentinel {
         }
         let description = self.describe(replica);
         self.event(EventKind::WaitPromotion, Some(replica), description);
-        self.enter(group, FailoverState::WaitPromotion, now);
+        self.groups[group]
+            .failover_mut()
+            .enter(FailoverState::WaitPromotion, now);
     }
 
     /// Handles the promoted replica reporting the master role. The failover can no longer be aborted
@@ -155,12 +146,14 @@ impl Sentinel {
         let state = &mut self.groups[group];
         let master = state.master;
         // The election's epoch becomes the configuration epoch, so this configuration overrides all older ones.
-        state.config_epoch = state.failover_epoch;
-        self.enter(group, FailoverState::ReconfSlaves, now);
+        state.set_config_epoch(state.failover.epoch);
+        self.groups[group]
+            .failover_mut()
+            .enter(FailoverState::ReconfSlaves, now);
         self.flush();
         let description = self.describe(replica);
         self.event(EventKind::PromotedSlave, Some(replica), description);
-        if self.crash_after_promotion {
+        if self.simulated_failures.after_promotion {
             self.push(Output::Exit {
                 code: SIMULATED_FAILURE,
             });
@@ -175,12 +168,12 @@ impl Sentinel {
         let to = self.instances[replica].address.clone();
         self.client_reconfig(group, "leader", &from, &to);
         self.force_hello(group);
-        self.due[master] = NEVER;
+        self.schedule.wake(master);
     }
 
     /// Points the other replicas at the new master, `parallel-syncs` at a time (`sentinelFailoverReconfNextSlave`).
     fn reconf_slaves(&mut self, group: usize, now: Millis) {
-        let Some(promoted) = self.groups[group].promoted else {
+        let Some(promoted) = self.groups[group].failover.promoted else {
             return;
         };
         let target = self.instances[promoted].address.clone();
@@ -196,7 +189,7 @@ impl Sentinel {
         for at in 0..self.groups[group].replicas.len() {
             let index = self.groups[group].replicas[at];
             if index != promoted && self.is_same_server(index, promoted) {
-                self.instances[index].flags |= Flags::RECONF_DONE;
+                self.instances[index].set(Flags::RECONF_DONE);
             }
         }
         let mut in_progress = count(self);
@@ -214,18 +207,16 @@ impl Sentinel {
                 let description = self.describe(index);
                 self.event(EventKind::SlaveReconfSentTimeout, Some(index), description);
                 let replica = &mut self.instances[index];
-                replica.flags.clear(Flags::RECONF_SENT);
+                replica.clear(Flags::RECONF_SENT);
                 // It is fixed later, like any replica of the wrong master.
-                replica.flags |= Flags::RECONF_DONE;
+                replica.set(Flags::RECONF_DONE);
             }
             let replica = &self.instances[index];
             if replica.is(reconfiguring) || self.links[replica.link].disconnected {
                 continue;
             }
             self.send_slaveof(index, Some((self.announced(&target).into(), target.port)));
-            let replica = &mut self.instances[index];
-            replica.flags |= Flags::RECONF_SENT;
-            replica.replica.reconf_sent_time = now;
+            self.instances[index].record_reconf_sent(now);
             let description = self.describe(index);
             self.event(EventKind::SlaveReconfSent, Some(index), description);
             in_progress += 1;
@@ -254,7 +245,9 @@ impl Sentinel {
         }
         if all_done || timed_out {
             self.event(EventKind::FailoverEnd, Some(master), description);
-            self.enter(group, FailoverState::UpdateConfig, now);
+            self.groups[group]
+                .failover_mut()
+                .enter(FailoverState::UpdateConfig, now);
         }
         if timed_out {
             self.send_slaveof_to_remaining(group, promoted);
@@ -275,7 +268,7 @@ impl Sentinel {
             self.send_slaveof(index, Some((self.announced(&target).into(), target.port)));
             let description = self.describe(index);
             self.event(EventKind::SlaveReconfSentBe, Some(index), description);
-            self.instances[index].flags |= Flags::RECONF_SENT;
+            self.instances[index].set(Flags::RECONF_SENT);
         }
     }
 
@@ -283,7 +276,9 @@ impl Sentinel {
     pub(crate) fn switch_to_promoted(&mut self, group: usize, now: Millis) {
         let state = &self.groups[group];
         let old = self.instances[state.master].address.clone();
-        let target = self.instances[state.promoted.unwrap_or(state.master)].address.clone();
+        let target = self.instances[state.failover.promoted.unwrap_or(state.master)]
+            .address
+            .clone();
         self.emit_switch_master(group, &old, self.announced(&target), target.port);
         self.change_master_address(group, &target.host, i64::from(target.port), now);
     }
@@ -301,11 +296,9 @@ impl Sentinel {
         let master = self.groups[group].master;
         let description = self.describe(master);
         self.event(reason, Some(master), description);
-        let flags = &mut self.instances[master].flags;
-        flags.clear(Flags::FAILOVER_IN_PROGRESS | Flags::FORCE_FAILOVER | Flags::COORDINATED_FAILOVER);
-        self.enter(group, FailoverState::None, now);
-        if let Some(promoted) = self.groups[group].promoted.take() {
-            self.instances[promoted].flags.clear(Flags::PROMOTED);
+        self.instances[master].clear(Flags::FAILOVER_IN_PROGRESS | Flags::FORCE_FAILOVER | Flags::COORDINATED_FAILOVER);
+        if let Some(promoted) = self.groups[group].failover_mut().abort(now) {
+            self.instances[promoted].clear(Flags::PROMOTED);
         }
     }
 

@@ -4,7 +4,7 @@ use alloc::format;
 
 use super::instance::{Flags, InstanceKind, Role};
 use crate::sentinel::election::quorum::{Quorum, with_self};
-use crate::sentinel::machine::{Millis, NEVER, Sentinel};
+use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::reports::events::EventKind;
 use crate::sentinel::reports::trace::{DownReason, Trace};
 
@@ -30,16 +30,12 @@ impl Sentinel {
                 });
                 let description = self.describe(index);
                 self.event(EventKind::Sdown, Some(index), description);
-                let instance = &mut self.instances[index];
-                instance.s_down_since = now;
-                instance.flags |= Flags::S_DOWN;
+                self.instances[index].mark_subjectively_down(now);
             }
             None if down => {
                 let description = self.describe(index);
                 self.event(EventKind::SdownOver, Some(index), description);
-                self.instances[index]
-                    .flags
-                    .clear(Flags::S_DOWN | Flags::SCRIPT_KILL_SENT);
+                self.instances[index].clear(Flags::S_DOWN | Flags::SCRIPT_KILL_SENT);
             }
             _ => {}
         }
@@ -92,9 +88,7 @@ impl Sentinel {
             if !was_down {
                 let description = format!("{} #quorum {agree}/{quorum}", self.describe(master));
                 self.event(EventKind::Odown, Some(master), description);
-                let instance = &mut self.instances[master];
-                instance.flags |= Flags::O_DOWN;
-                instance.o_down_since = now;
+                self.instances[master].mark_objectively_down(now);
                 self.schedule_replicas(group);
             }
             return;
@@ -102,7 +96,7 @@ impl Sentinel {
         if was_down {
             let description = self.describe(master);
             self.event(EventKind::OdownOver, Some(master), description);
-            self.instances[master].flags.clear(Flags::O_DOWN);
+            self.instances[master].clear(Flags::O_DOWN);
         }
         if agree > 0 {
             self.trace(|sentinel| Trace::QuorumMissing {
@@ -117,7 +111,7 @@ impl Sentinel {
     pub(crate) fn schedule_replicas(&mut self, group: usize) {
         for at in 0..self.groups[group].replicas.len() {
             let index = self.groups[group].replicas[at];
-            self.due[index] = NEVER;
+            self.schedule.wake(index);
         }
     }
 }

@@ -1,17 +1,81 @@
-//! Adding, finding and removing groups and instances.
+//! Groups: the masters with their replicas and other sentinels, and adding, finding and removing those.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::instance::{FailoverState, Flags, Group, Instance, InstanceKind, PeerState, ReplicaState, Role};
-use super::links::Link;
+use super::instance::{Flags, Instance, InstanceKind};
+use crate::parts::{Slots, indexed, part};
 use crate::sentinel::address::{Address, write_host_port};
 use crate::sentinel::configuration::settings::MasterConfig;
-use crate::sentinel::machine::{Millis, NEVER, Sentinel};
+use crate::sentinel::election::voting::Ballot;
+use crate::sentinel::failover::state::Failover;
+use crate::sentinel::failover::state::FailoverState;
+use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::reports::events::EventKind;
 use crate::sentinel::reports::trace::Trace;
+
+part! {
+    /// A master with its replicas, its other sentinels, and the election and failover about it.
+    #[derive(Clone, Debug, PartialEq, Eq)]
+    struct Group(GroupFields) {
+        /// The settings. The current address is in the master instance, not here.
+        config: MasterConfig,
+        /// The index of an instance. It stays the same when a failover changes that instance's address.
+        master: usize,
+        /// Instance indexes, sorted by name. No two have the same address, or that of the master.
+        replicas: Vec<usize>,
+        /// Instance indexes, sorted by run ID.
+        sentinels: Vec<usize>,
+        /// The epoch of the failover that chose the master. A hello with a higher one overrides the address.
+        config_epoch: u64,
+        ballot: Ballot,
+        failover: Failover,
+    }
+}
+
+impl Group {
+    pub(crate) fn new(config: MasterConfig, master: usize) -> Self {
+        Self(GroupFields {
+            config,
+            master,
+            replicas: Vec::new(),
+            sentinels: Vec::new(),
+            config_epoch: 0,
+            ballot: Ballot::default(),
+            failover: Failover::new(),
+        })
+    }
+
+    pub(crate) fn set_config_epoch(&mut self, epoch: u64) {
+        self.edit().config_epoch = epoch;
+    }
+
+    pub(crate) fn config_mut(&mut self) -> &mut MasterConfig {
+        &mut self.edit().config
+    }
+
+    pub(crate) fn ballot_mut(&mut self) -> &mut Ballot {
+        &mut self.edit().ballot
+    }
+
+    pub(crate) fn failover_mut(&mut self) -> &mut Failover {
+        &mut self.edit().failover
+    }
+}
+
+part! {
+    /// The monitored masters.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Groups(GroupsFields) {
+        all: Slots<Group>,
+        /// The index of each group in `all`, sorted by master name.
+        by_name: Vec<usize>,
+    }
+}
+
+indexed!(Groups.all: Group);
 
 /// The reason why an instance could not be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,17 +95,18 @@ impl Sentinel {
 
     /// Returns the index of the group with that master name.
     pub(crate) fn find_master(&self, name: &str) -> Option<usize> {
-        self.master_position(name).ok().map(|at| self.masters[at])
+        self.master_position(name).ok().map(|at| self.groups.by_name[at])
     }
 
     fn master_position(&self, name: &str) -> Result<usize, usize> {
-        self.masters
+        self.groups
+            .by_name
             .binary_search_by(|&group| self.groups[group].config.name.as_str().cmp(name))
     }
 
     /// Returns the first group whose master is at that address (`getSentinelRedisInstanceByAddrAndRunID`).
     pub(crate) fn find_master_at(&self, host: &str, port: u16) -> Option<usize> {
-        self.masters.iter().copied().find(|&group| {
+        self.groups.by_name.iter().copied().find(|&group| {
             let address = &self.instances[self.groups[group].master].address;
             address.port == port && self.same_host(address, host)
         })
@@ -68,9 +133,9 @@ impl Sentinel {
     pub(crate) fn current_address(&self, group: usize) -> &Address {
         let state = &self.groups[group];
         let master = &self.instances[state.master];
-        match state.promoted {
+        match state.failover.promoted {
             Some(promoted)
-                if master.is(Flags::FAILOVER_IN_PROGRESS) && state.failover_state >= FailoverState::ReconfSlaves =>
+                if master.is(Flags::FAILOVER_IN_PROGRESS) && state.failover.state >= FailoverState::ReconfSlaves =>
             {
                 &self.instances[promoted].address
             }
@@ -109,34 +174,11 @@ impl Sentinel {
         let Err(at) = self.master_position(&config.name) else {
             return Err(AddError::Exists);
         };
-        let group = match self.free_groups.pop() {
-            Some(group) => group,
-            None => self.groups.len(),
-        };
-        let added = self.add_instance(
-            InstanceKind::Master,
-            group,
-            config.name.clone(),
-            address,
-            config.down_after,
-            now,
-        );
-        let master = match added {
-            Ok(master) => master,
-            Err(error) => {
-                if group < self.groups.len() {
-                    self.free_groups.push(group);
-                }
-                return Err(error);
-            }
-        };
-        let state = Group::new(config, master);
-        if group < self.groups.len() {
-            self.groups[group] = state;
-        } else {
-            self.groups.push(state);
-        }
-        self.masters.insert(at, group);
+        let (group, name) = (self.groups.all.vacant_key(), config.name.clone());
+        let master = self.add_instance(InstanceKind::Master, group, name, address, config.down_after, now)?;
+        let groups = self.groups.edit();
+        groups.all.insert(Group::new(config, master));
+        groups.by_name.insert(at, group);
         Ok(group)
     }
 
@@ -152,7 +194,7 @@ impl Sentinel {
         }
         let down_after = self.groups[group].config.down_after;
         let index = self.add_instance(InstanceKind::Replica, group, name, address, down_after, now)?;
-        self.groups[group].replicas.insert(at, index);
+        self.groups[group].edit().replicas.insert(at, index);
         Ok(index)
     }
 
@@ -165,20 +207,21 @@ impl Sentinel {
 
     /// Renames a replica after its address has changed.
     pub(crate) fn rename_replica(&mut self, index: usize) {
-        self.instances[index].name = self.replica_name(&self.instances[index].address);
-        let replicas = &mut self.groups[self.instances[index].group].replicas;
+        let name = self.replica_name(&self.instances[index].address);
+        self.instances[index].rename(name);
+        let replicas = &mut self.groups[self.instances[index].group].edit().replicas;
         replicas.sort_by_key(|index| &self.instances[*index].name);
-        self.order_stale = true;
+        self.schedule.invalidate_order();
     }
 
     /// Removes each replica that has the same address as the master or another replica. A promoted replica is kept.
     pub(crate) fn drop_duplicate_replicas(&mut self, group: usize) {
-        let (master, promoted) = (self.groups[group].master, self.groups[group].promoted);
+        let (master, promoted) = (self.groups[group].master, self.groups[group].failover.promoted);
         let mut kept: Vec<usize> = [master].into_iter().chain(promoted).collect();
         for index in self.groups[group].replicas.clone() {
             let address = &self.instances[index].address;
             if Some(index) != promoted && kept.iter().any(|other| self.instances[*other].address.same(address)) {
-                self.groups[group].replicas.retain(|other| *other != index);
+                self.groups[group].edit().replicas.retain(|other| *other != index);
                 self.release_instance(index);
                 self.flush();
             } else {
@@ -208,8 +251,8 @@ impl Sentinel {
             down_after,
             now,
         )?;
-        self.instances[index].run_id = run_id.to_owned();
-        self.groups[group].sentinels.insert(at, index);
+        self.instances[index].set_run_id(run_id);
+        self.groups[group].edit().sentinels.insert(at, index);
         Ok(index)
     }
 
@@ -222,77 +265,15 @@ impl Sentinel {
         down_after: Millis,
         now: Millis,
     ) -> Result<usize, AddError> {
-        if self.instances.len() - self.free_instances.len() >= self.config.max_instances {
+        if self.instances.all.len() >= self.config.max_instances {
             self.trace(|_| Trace::TooManyInstances { instance: name });
             return Err(AddError::TooMany);
         }
-        let link = Link::new(now);
-        let link = match self.free_links.pop() {
-            Some(slot) => {
-                self.links[slot] = link;
-                slot
-            }
-            None => {
-                self.links.push(link);
-                self.links.len() - 1
-            }
-        };
-        let serial = self.next_serial;
-        self.next_serial += 1;
-        let instance = Instance {
-            serial,
-            live: true,
-            kind,
-            group,
-            name,
-            run_id: String::new(),
-            address,
-            link,
-            flags: Flags::default(),
-            down_after,
-            last_pub: now,
-            s_down_since: NEVER,
-            o_down_since: NEVER,
-            reboot_since: NEVER,
-            info_refresh: NEVER,
-            info: None,
-            role_reported: match kind {
-                InstanceKind::Master => Role::Master,
-                InstanceKind::Replica => Role::Replica,
-                InstanceKind::Sentinel => Role::Unknown,
-            },
-            role_reported_time: now,
-            replica: ReplicaState {
-                priority: 100,
-                offset: 0,
-                announced: true,
-                link_down_time: 0,
-                link_up: false,
-                master_host: None,
-                master_port: 0,
-                conf_change_time: now,
-                reconf_sent_time: NEVER,
-            },
-            peer: PeerState {
-                last_hello: now,
-                last_down_reply: now,
-                leader: None,
-                leader_epoch: 0,
-            },
-        };
-        self.order_stale = true;
-        Ok(match self.free_instances.pop() {
-            Some(slot) => {
-                self.instances[slot] = instance;
-                self.due[slot] = NEVER;
-                slot
-            }
-            None => {
-                self.instances.push(instance);
-                self.due.push(NEVER);
-                self.instances.len() - 1
-            }
-        })
+        let link = self.links.add(now);
+        let instance = Instance::new(kind, group, name, address, link, down_after, now);
+        let index = self.instances.add(instance);
+        self.schedule.add(index);
+        Ok(index)
     }
 
     /// Makes a sentinel entry share the link of the same sentinel under another master
@@ -303,13 +284,13 @@ impl Sentinel {
             return;
         }
         let run_id = &self.instances[index].run_id;
-        let others = self.masters.iter().filter(|&&other| other != group);
+        let others = self.groups.by_name.iter().filter(|&&other| other != group);
         let twin = others.filter_map(|&other| self.find_sentinel(other, run_id)).next();
         if let Some(twin) = twin {
             let shared = self.instances[twin].link;
             self.release_link(link);
-            self.instances[index].link = shared;
-            self.links[shared].users += 1;
+            self.instances[index].set_link(shared);
+            self.links[shared].add_user();
         }
     }
 
@@ -317,22 +298,21 @@ impl Sentinel {
 
     pub(crate) fn remove_master(&mut self, name: &str) {
         let Ok(at) = self.master_position(name) else { return };
-        let group = self.masters.remove(at);
+        let group = self.groups.edit().by_name.remove(at);
         self.release_replicas(group);
         self.release_sentinels(group);
         self.release_instance(self.groups[group].master);
-        self.free_groups.push(group);
+        self.groups.edit().all.remove(group);
     }
 
-    pub(crate) fn release_replicas(&mut self, group: usize) {
-        self.groups[group].promoted = None;
-        for index in core::mem::take(&mut self.groups[group].replicas) {
+    fn release_replicas(&mut self, group: usize) {
+        for index in core::mem::take(&mut self.groups[group].edit().replicas) {
             self.release_instance(index);
         }
     }
 
-    pub(crate) fn release_sentinels(&mut self, group: usize) {
-        for index in core::mem::take(&mut self.groups[group].sentinels) {
+    fn release_sentinels(&mut self, group: usize) {
+        for index in core::mem::take(&mut self.groups[group].edit().sentinels) {
             self.release_instance(index);
         }
     }
@@ -342,30 +322,22 @@ impl Sentinel {
         let Ok(at) = self.find_in(&self.groups[group].sentinels, run_id) else {
             return false;
         };
-        let index = self.groups[group].sentinels.remove(at);
+        let index = self.groups[group].edit().sentinels.remove(at);
         self.release_instance(index);
         true
     }
 
     fn release_instance(&mut self, index: usize) {
-        let instance = &mut self.instances[index];
-        instance.live = false;
-        self.order_stale = true;
-        // Replies still in flight for this instance then fail the serial number check.
-        instance.serial = 0;
-        instance.info = None;
-        let link = instance.link;
-        self.free_instances.push(index);
+        let link = self.instances.remove(index).link;
+        self.schedule.invalidate_order();
         self.release_link(link);
     }
 
     fn release_link(&mut self, link: usize) {
-        self.links[link].users = self.links[link].users.saturating_sub(1);
-        if self.links[link].users == 0 {
+        if self.links[link].users == 1 {
             self.close_link(link);
-            self.links[link].resolving = false;
-            self.free_links.push(link);
         }
+        self.links.release(link);
     }
 
     // ---- reset
@@ -380,25 +352,11 @@ impl Sentinel {
         let index = self.groups[group].master;
         let link = self.instances[index].link;
         self.close_link(link);
-        let state = &mut self.groups[group];
-        // Keep `leader_epoch`, to prevent a second vote in that epoch.
-        state.leader = None;
-        state.failover_state = FailoverState::None;
-        state.failover_state_change = NEVER;
-        state.failover_start = NEVER;
-        state.promoted = None;
-        let master = &mut self.instances[index];
-        master.flags = Flags::default();
-        master.run_id.clear();
-        master.replica.master_host = None;
-        master.role_reported = Role::Master;
-        master.role_reported_time = now;
-        self.due[index] = NEVER;
-        let link = &mut self.links[link];
-        link.act_ping = Some(now);
-        link.last_ping = NEVER;
-        link.last_avail = now;
-        link.last_pong = now;
+        self.groups[group].ballot_mut().forget_candidate();
+        self.groups[group].failover_mut().reset();
+        self.instances[index].reset_master(now);
+        self.links[link].reset_liveness(now);
+        self.schedule.wake(index);
         if keep == Keep::Settings {
             let description = self.describe(index);
             self.event(EventKind::ResetMaster, Some(index), description);
@@ -428,14 +386,9 @@ impl Sentinel {
             replicas.push(self.instances[master].address.clone());
         }
         self.reset_master(group, Keep::Sentinels, now);
-        let instance = &mut self.instances[master];
-        instance.address = address;
-        instance.s_down_since = NEVER;
-        instance.o_down_since = NEVER;
+        self.instances[master].switch_master(address);
         for &peer in &self.groups[group].sentinels {
-            if self.instances[peer].is(Flags::MASTER_DOWN) {
-                self.instances[peer].flags |= Flags::STALE_REPORT;
-            }
+            self.instances[peer].mark_report_stale();
         }
         for replica in replicas {
             if let Ok(index) = self.add_replica(group, &replica.host, i64::from(replica.port), now) {

@@ -71,7 +71,7 @@ impl Sentinel {
         text(&mut payload, host);
         number(&mut payload, own_port.into());
         text(&mut payload, &self.config.id);
-        number(&mut payload, self.current_epoch);
+        number(&mut payload, self.epoch.current);
         text(&mut payload, &state.config.name);
         text(&mut payload, self.announced(address));
         number(&mut payload, address.port.into());
@@ -90,8 +90,8 @@ impl Sentinel {
         let all: Vec<usize> = all.chain(state.replicas.iter().copied()).collect();
         for index in all {
             let instance = &mut self.instances[index];
-            instance.last_pub = instance.last_pub.saturating_sub(period);
-            self.due[index] = crate::sentinel::machine::NEVER;
+            instance.set_last_published(instance.last_pub.saturating_sub(period));
+            self.schedule.wake(index);
         }
     }
 
@@ -121,13 +121,13 @@ impl Sentinel {
         let master = self.groups[group].master;
         let sender = self.find_or_add_sender(group, &hello, now);
         // Adopt the epoch even if the sender cannot be added: epochs only increase.
-        if hello.current_epoch > self.current_epoch {
+        if hello.current_epoch > self.epoch.current {
             self.adopt_epoch(master, hello.current_epoch);
         }
         let Ok(sender) = sender else {
             return self.refuse_hello(&text, HelloRefusal::BadAddress);
         };
-        self.instances[sender].peer.last_hello = now;
+        self.instances[sender].record_hello(now);
         let known = self.groups[group].config_epoch;
         // Equal epochs never overwrite each other.
         if hello.config_epoch <= known {
@@ -158,7 +158,7 @@ impl Sentinel {
     /// Adopts the newer configuration that a hello announces.
     fn adopt_config(&mut self, group: usize, sender: usize, hello: &Hello<'_>, now: Millis) {
         let master = self.groups[group].master;
-        self.groups[group].config_epoch = hello.config_epoch;
+        self.groups[group].set_config_epoch(hello.config_epoch);
         let is_announced = |address: &Address| {
             hello.master_port == i64::from(address.port) && self.same_host(address, hello.master_host)
         };
@@ -186,7 +186,7 @@ impl Sentinel {
     /// Returns whether this sentinel is running a failover that is older than the known configuration.
     fn is_failover_outdated(&self, group: usize) -> bool {
         let state = &self.groups[group];
-        self.instances[state.master].is(Flags::FAILOVER_IN_PROGRESS) && state.failover_epoch < state.config_epoch
+        self.instances[state.master].is(Flags::FAILOVER_IN_PROGRESS) && state.failover.epoch < state.config_epoch
     }
 
     fn refuse_hello(&mut self, payload: &str, reason: HelloRefusal) {
@@ -241,8 +241,8 @@ impl Sentinel {
         let description = self.describe(other);
         self.event(EventKind::SentinelInvalidAddr, Some(other), description);
         let run_id = self.instances[other].run_id.clone();
-        for at in 0..self.masters.len() {
-            self.remove_sentinel(self.masters[at], &run_id);
+        for at in 0..self.groups.by_name.len() {
+            self.remove_sentinel(self.groups.by_name[at], &run_id);
         }
     }
 
@@ -253,15 +253,15 @@ impl Sentinel {
             self.instances[index].address.clone(),
         );
         let mut others = 0;
-        for at in 0..self.masters.len() {
-            let Some(twin) = self.find_sentinel(self.masters[at], &run_id) else {
+        for at in 0..self.groups.by_name.len() {
+            let Some(twin) = self.find_sentinel(self.groups.by_name[at], &run_id) else {
                 continue;
             };
             let link = self.instances[twin].link;
             self.close_connection(link, LinkKind::Command);
             self.close_connection(link, LinkKind::PubSub);
             if twin != index {
-                self.instances[twin].address = address.clone();
+                self.instances[twin].set_address(address.clone());
                 others += 1;
             }
         }

@@ -42,15 +42,14 @@ impl Sentinel {
             let entry = entries[slot].as_ref()?;
             (entry.hash == hash && *entry.payload == *payload).then_some(entry)
         });
-        let Some(entry) = found.filter(|entry| entry.changes == self.changes()) else {
+        let Some(entry) = found.filter(|entry| entry.changes == self.outbox.changes) else {
             return false;
         };
         if let Some((sender, serial)) = entry.sender {
-            let sender = &mut self.instances[sender];
-            if sender.serial != serial {
+            if !self.instances.exists(sender, serial) {
                 return false;
             }
-            sender.peer.last_hello = now;
+            self.instances[sender].record_hello(now);
         }
         true
     }
@@ -61,8 +60,8 @@ impl Sentinel {
         if self.config.trace || payload.len() > MAX_PAYLOAD_LEN {
             return;
         }
-        let (changes, hash) = (self.changes(), hash(payload));
-        let capacity = (2 * self.instances.len()).next_power_of_two().max(PROBED_SLOTS);
+        let (changes, hash) = (self.outbox.changes, hash(payload));
+        let capacity = (2 * self.instances.all.len()).next_power_of_two().max(PROBED_SLOTS);
         let entries = &mut self.hello_cache.entries;
         if entries.len() < capacity {
             entries.clear();

@@ -10,8 +10,10 @@ use super::groups::AddError;
 use super::hello_cache::HelloCache;
 use super::instance::InstanceKind;
 use crate::host::{canonical_ip, is_ip, same_host};
+use crate::parts::part;
 use crate::sentinel::address::Address;
-use crate::sentinel::machine::{ClientId, Millis, NEVER, Output, Sentinel};
+use crate::sentinel::machine::{ClientId, Millis, Sentinel};
+use crate::sentinel::reports::output::Output;
 
 /// The time after which an unanswered lookup counts as failed.
 const LOOKUP_TIMEOUT: Millis = 10_000;
@@ -22,15 +24,26 @@ const MAX_UNUSED_NAMES: usize = 1_024;
 /// The maximum number of commands per client that wait for a lookup. One more ends the wait.
 const MAX_WAITING_COMMANDS: usize = 256;
 
-type Command = Vec<Vec<u8>>;
+pub(crate) type Command = Vec<Vec<u8>>;
 
-/// The lookups in flight.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Lookups {
-    started: BTreeMap<String, Millis>,
-    /// For each waiting client, the hostname that its first command needs, and its queued commands.
-    pub(crate) waiting: BTreeMap<ClientId, (String, Vec<Command>)>,
+part! {
+    /// The hostnames that have been looked up, and the commands that wait for one.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Hostnames(HostnamesFields) {
+        /// The last address of each name, or `None` if it has never resolved.
+        ips: BTreeMap<String, Option<String>>,
+        /// The start times of the lookups in flight. Each of these names is in `ips`.
+        started: BTreeMap<String, Millis>,
+        /// For each waiting client, the hostname that its first command needs, and its queued commands.
+        waiting: BTreeMap<ClientId, (String, Vec<Command>)>,
+    }
+}
+
+impl Hostnames {
+    /// Ends a client's wait, and returns its queued commands.
+    pub(crate) fn take_commands(&mut self, client: ClientId) -> Vec<Command> {
+        self.edit().waiting.remove(&client).unwrap_or_default().1
+    }
 }
 
 impl Sentinel {
@@ -40,7 +53,7 @@ impl Sentinel {
     }
 
     pub(crate) fn ip_of(&self, name: &str) -> Option<&str> {
-        self.names.get(name)?.as_deref()
+        self.hostnames.ips.get(name)?.as_deref()
     }
 
     /// Returns whether `host` is a hostname and resolution is enabled.
@@ -54,10 +67,10 @@ impl Sentinel {
         if !self.is_name(host) {
             return false;
         }
-        if self.lookups.started.contains_key(host) {
+        if self.hostnames.started.contains_key(host) {
             return self.ip_of(host).is_none();
         }
-        let is_new = !self.names.contains_key(host);
+        let is_new = !self.hostnames.ips.contains_key(host);
         self.look_up(host);
         is_new
     }
@@ -72,7 +85,7 @@ impl Sentinel {
         if !self.is_name(host) {
             return Err(AddError::BadHost);
         }
-        match self.names.get(host) {
+        match self.hostnames.ips.get(host) {
             Some(known) => address.ip = known.clone().unwrap_or_default(),
             None => self.look_up(host),
         }
@@ -80,21 +93,18 @@ impl Sentinel {
     }
 
     pub(crate) fn look_up(&mut self, host: &str) {
-        if self.names.len() > self.instances.len() + self.lookups.started.len() + MAX_UNUSED_NAMES {
-            let used: BTreeSet<&String> = self.instances.iter().map(|instance| &instance.address.host).collect();
-            self.names
-                .retain(|name, _| used.contains(name) || self.lookups.started.contains_key(name));
+        let (HostnamesFields { ips, started, .. }, instances) = (self.hostnames.edit(), &self.instances.all);
+        if ips.len() > instances.len() + started.len() + MAX_UNUSED_NAMES {
+            let used: BTreeSet<&String> = instances.iter().map(|(_, instance)| &instance.address.host).collect();
+            ips.retain(|name, _| used.contains(name) || started.contains_key(name));
         }
-        self.names.entry(host.to_owned()).or_default();
-        self.lookups
-            .started
-            .entry(host.to_owned())
-            .or_insert(self.previous_time);
+        ips.entry(host.to_owned()).or_default();
+        started.entry(host.to_owned()).or_insert(self.tilt.previous_tick);
         self.push(Output::Resolve { host: host.to_owned() });
     }
 
     pub(crate) fn expire_lookups(&mut self, now: Millis) {
-        let started = self.lookups.started.iter();
+        let started = self.hostnames.started.iter();
         let late = started.filter(|(_, since)| now.saturating_sub(**since) > LOOKUP_TIMEOUT);
         for host in late.map(|(host, _)| host.clone()).collect::<Vec<_>>() {
             self.name_resolved(&host, None, now);
@@ -102,23 +112,32 @@ impl Sentinel {
     }
 
     pub(crate) fn name_resolved(&mut self, host: &str, ip: Option<&str>, now: Millis) {
-        let Some(known) = self.names.get_mut(host) else { return };
-        self.lookups.started.remove(host);
+        let hostnames = self.hostnames.edit();
+        let Some(known) = hostnames.ips.get_mut(host) else {
+            return;
+        };
+        hostnames.started.remove(host);
         let ip = ip.and_then(canonical_ip);
         let is_new = ip.is_some() && *known != ip;
         if is_new {
             known.clone_from(&ip);
             self.hello_cache = HelloCache::default();
         }
-        for index in 0..self.instances.len() {
-            if self.instances[index].live && self.instances[index].address.host == host {
+        let named = self
+            .instances
+            .all
+            .iter()
+            .filter(|(_, instance)| instance.address.host == host);
+        for index in Vec::from_iter(named.map(|(index, _)| index)) {
+            // Resolving one instance can remove another as its duplicate.
+            if self.instances.all.contains(index) {
                 self.instance_resolved(index, ip.as_deref(), now);
             }
         }
-        for at in 0..if is_new { self.masters.len() } else { 0 } {
-            self.add_listed_replicas(self.masters[at], host, now);
+        for at in 0..if is_new { self.groups.by_name.len() } else { 0 } {
+            self.add_listed_replicas(self.groups.by_name[at], host, now);
         }
-        let waiting = self.lookups.waiting.iter().filter(|(_, (name, _))| name == host);
+        let waiting = self.hostnames.waiting.iter().filter(|(_, (name, _))| name == host);
         for client in waiting.map(|(client, _)| *client).collect::<Vec<_>>() {
             self.resume_commands(client, now);
         }
@@ -127,10 +146,10 @@ impl Sentinel {
     fn instance_resolved(&mut self, index: usize, ip: Option<&str>, now: Millis) {
         let instance = &mut self.instances[index];
         let (link, is_first) = (instance.link, instance.address.ip.is_empty());
-        let connects = core::mem::take(&mut self.links[link].resolving);
-        self.due[index] = NEVER;
+        let connects = self.links[link].set_resolving(false);
+        self.schedule.wake(index);
         if let Some(ip) = ip.filter(|ip| (connects || is_first) && instance.address.ip != *ip) {
-            ip.clone_into(&mut instance.address.ip);
+            instance.set_ip(ip);
             let (group, kind) = (instance.group, instance.kind);
             if kind == InstanceKind::Replica {
                 self.rename_replica(index);
@@ -142,7 +161,7 @@ impl Sentinel {
             }
         }
         // After a failed lookup, the earlier address may still be right.
-        if connects && self.instances[index].live && !self.instances[index].address.ip.is_empty() {
+        if connects && self.instances.all.contains(index) && !self.instances[index].address.ip.is_empty() {
             self.connect(index, now);
         }
     }
@@ -151,15 +170,18 @@ impl Sentinel {
 
     /// Defers a command until a hostname has been resolved.
     pub(crate) fn defer_command(&mut self, client: ClientId, host: String, argv: &[&[u8]]) {
-        if !self.lookups.started.contains_key(&host) {
+        if !self.hostnames.started.contains_key(&host) {
             self.look_up(&host);
         }
-        self.lookups.waiting.insert(client, (host, Vec::from([owned(argv)])));
+        self.hostnames
+            .edit()
+            .waiting
+            .insert(client, (host, Vec::from([owned(argv)])));
     }
 
     /// Queues a command after the client's deferred one, to keep replies in order. Returns false if none is deferred.
     pub(crate) fn queue_behind_deferred(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) -> bool {
-        let Some((_, commands)) = self.lookups.waiting.get_mut(&client) else {
+        let Some((_, commands)) = self.hostnames.edit().waiting.get_mut(&client) else {
             return false;
         };
         commands.push(owned(argv));
@@ -170,7 +192,7 @@ impl Sentinel {
     }
 
     fn resume_commands(&mut self, client: ClientId, now: Millis) {
-        let (_, commands) = self.lookups.waiting.remove(&client).unwrap_or_default();
+        let commands = self.hostnames.take_commands(client);
         for (position, command) in commands.iter().enumerate() {
             let argv: Vec<&[u8]> = command.iter().map(Vec::as_slice).collect();
             if self.connections.open.contains_key(&client) && !self.queue_behind_deferred(client, &argv, now) {

@@ -1,11 +1,14 @@
-//! The monitored state: groups and their instances.
+//! Instances: what this sentinel knows about each master, replica and other sentinel.
 
+use alloc::borrow::ToOwned;
+use alloc::collections::BTreeSet;
 use alloc::string::String;
-use alloc::vec::Vec;
 use core::ops::{BitOr, BitOrAssign};
 
+use super::info::Info;
+use crate::parts::part;
+use crate::parts::{Slots, indexed};
 use crate::sentinel::address::Address;
-use crate::sentinel::configuration::settings::MasterConfig;
 use crate::sentinel::machine::{Millis, NEVER};
 
 /// The kind of a monitored instance, according to the sentinel's configuration.
@@ -129,122 +132,251 @@ impl BitOrAssign for Flags {
     }
 }
 
-/// The stage of a failover that this sentinel runs.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
-pub enum FailoverState {
-    /// No failover is in progress.
-    #[default]
-    None,
-    /// Waiting for this sentinel to be elected leader.
-    WaitStart,
-    /// Selecting the replica to promote.
-    SelectSlave,
-    /// About to send `SLAVEOF NO ONE` to the selected replica.
-    SendSlaveofNoone,
-    /// Waiting for the selected replica to report the master role.
-    WaitPromotion,
-    /// Reconfiguring the other replicas to replicate from the new master.
-    ReconfSlaves,
-    /// Replacing the old master with the new one in the sentinel's configuration.
-    UpdateConfig,
-}
-
-impl FailoverState {
-    /// Returns the name of the state as shown by `SENTINEL MASTER`.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::None => "none",
-            Self::WaitStart => "wait_start",
-            Self::SelectSlave => "select_slave",
-            Self::SendSlaveofNoone => "send_slaveof_noone",
-            Self::WaitPromotion => "wait_promotion",
-            Self::ReconfSlaves => "reconf_slaves",
-            Self::UpdateConfig => "update_config",
-        }
+part! {
+    /// A monitored process. It has a separate entry under each master that it belongs to.
+    #[derive(Clone, Debug, PartialEq, Eq)]
+    #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+    struct Instance(InstanceFields) {
+        /// A unique number from 1. Unlike the instance's index, it is never reused.
+        serial: u64,
+        /// True, except in the placeholders for free slots that stored states have.
+        live: bool,
+        kind: InstanceKind,
+        group: usize,
+        /// Unique among the instances of its kind in its group.
+        name: String,
+        /// Empty until known.
+        run_id: String,
+        address: Address,
+        link: usize,
+        flags: Flags,
+        /// A copy of its group's setting.
+        down_after: Millis,
+        /// When a hello was last published to it.
+        last_pub: Millis,
+        /// When it was last marked down. That time stays after it is up again.
+        s_down_since: Millis,
+        o_down_since: Millis,
+        reboot_since: Millis,
+        info_refresh: Millis,
+        info: Option<alloc::sync::Arc<[u8]>>,
+        role_reported: Role,
+        role_reported_time: Millis,
+        replica: ReplicaState,
+        peer: PeerState,
     }
-}
-
-/// A master with its replicas, its other sentinels and its failover state.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Group {
-    /// The settings. The current address is in the master instance, not here.
-    pub(crate) config: MasterConfig,
-    pub(crate) master: usize,
-    /// Instance indexes, sorted by name.
-    pub(crate) replicas: Vec<usize>,
-    /// Instance indexes, sorted by run ID.
-    pub(crate) sentinels: Vec<usize>,
-    pub(crate) config_epoch: u64,
-    /// The run ID that this sentinel voted for. Unlike `leader_epoch`, it is not persisted and a reset clears it.
-    pub(crate) leader: Option<String>,
-    pub(crate) leader_epoch: u64,
-    pub(crate) failover_state: FailoverState,
-    pub(crate) failover_epoch: u64,
-    pub(crate) failover_state_change: Millis,
-    pub(crate) failover_start: Millis,
-    /// The `failover_start` for which `Trace::FailoverHeldBack` was already emitted.
-    #[cfg_attr(feature = "serde", serde(rename = "failover_delay_told"))]
-    pub(crate) failover_delay_logged: Millis,
-    pub(crate) promoted: Option<usize>,
-    /// Whether another sentinel's down report or vote is stored and has yet to expire.
-    #[cfg_attr(feature = "serde", serde(rename = "answered"))]
-    pub(crate) has_peer_replies: bool,
-}
-
-impl Group {
-    pub(crate) fn new(config: MasterConfig, master: usize) -> Self {
-        Self {
-            config,
-            master,
-            replicas: Vec::new(),
-            sentinels: Vec::new(),
-            config_epoch: 0,
-            leader: None,
-            leader_epoch: 0,
-            failover_state: FailoverState::None,
-            failover_epoch: 0,
-            failover_state_change: NEVER,
-            failover_start: NEVER,
-            failover_delay_logged: NEVER,
-            promoted: None,
-            has_peer_replies: false,
-        }
-    }
-}
-
-/// A monitored process. It has a separate entry under each master that it belongs to.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Instance {
-    /// A unique number. Unlike the instance's index, it is never reused.
-    pub(crate) serial: u64,
-    /// False if this slot is free.
-    pub(crate) live: bool,
-    pub(crate) kind: InstanceKind,
-    pub(crate) group: usize,
-    pub(crate) name: String,
-    /// Empty until known.
-    pub(crate) run_id: String,
-    pub(crate) address: Address,
-    pub(crate) link: usize,
-    pub(crate) flags: Flags,
-    pub(crate) down_after: Millis,
-    pub(crate) last_pub: Millis,
-    pub(crate) s_down_since: Millis,
-    pub(crate) o_down_since: Millis,
-    pub(crate) reboot_since: Millis,
-    pub(crate) info_refresh: Millis,
-    pub(crate) info: Option<alloc::sync::Arc<[u8]>>,
-    pub(crate) role_reported: Role,
-    pub(crate) role_reported_time: Millis,
-    pub(crate) replica: ReplicaState,
-    pub(crate) peer: PeerState,
 }
 
 impl Instance {
+    /// Creates an instance that has not been added to the [`Instances`] yet.
+    pub(crate) fn new(
+        kind: InstanceKind,
+        group: usize,
+        name: String,
+        address: Address,
+        link: usize,
+        down_after: Millis,
+        now: Millis,
+    ) -> Self {
+        Self(InstanceFields {
+            serial: 0,
+            live: false,
+            kind,
+            group,
+            name,
+            run_id: String::new(),
+            address,
+            link,
+            flags: Flags::default(),
+            down_after,
+            last_pub: now,
+            s_down_since: NEVER,
+            o_down_since: NEVER,
+            reboot_since: NEVER,
+            info_refresh: NEVER,
+            info: None,
+            role_reported: match kind {
+                InstanceKind::Master => Role::Master,
+                InstanceKind::Replica => Role::Replica,
+                InstanceKind::Sentinel => Role::Unknown,
+            },
+            role_reported_time: now,
+            replica: ReplicaState {
+                priority: 100,
+                offset: 0,
+                announced: true,
+                link_down_time: 0,
+                link_up: false,
+                master_host: None,
+                master_port: 0,
+                conf_change_time: now,
+                reconf_sent_time: NEVER,
+            },
+            peer: PeerState {
+                last_hello: now,
+                last_down_reply: now,
+                leader: None,
+                leader_epoch: 0,
+            },
+        })
+    }
+
+    // ---- identity
+
+    pub(crate) fn rename(&mut self, name: String) {
+        self.edit().name = name;
+    }
+
+    pub(crate) fn set_address(&mut self, address: Address) {
+        self.edit().address = address;
+    }
+
+    pub(crate) fn set_ip(&mut self, ip: &str) {
+        self.edit().address.ip = ip.into();
+    }
+
+    pub(crate) fn set_run_id(&mut self, run_id: &str) {
+        self.edit().run_id = run_id.into();
+    }
+
+    pub(crate) fn set_link(&mut self, link: usize) {
+        self.edit().link = link;
+    }
+
+    pub(crate) fn set_down_after(&mut self, down_after: Millis) {
+        self.edit().down_after = down_after;
+    }
+
+    /// Forgets what a master has reported, and all its flags.
+    pub(crate) fn reset_master(&mut self, now: Millis) {
+        let master = self.edit();
+        master.flags = Flags::default();
+        master.run_id.clear();
+        master.replica.master_host = None;
+        master.role_reported = Role::Master;
+        master.role_reported_time = now;
+    }
+
+    /// Makes this entry stand for a new master, which has never been down.
+    pub(crate) fn switch_master(&mut self, address: Address) {
+        let master = self.edit();
+        master.address = address;
+        master.s_down_since = NEVER;
+        master.o_down_since = NEVER;
+    }
+
+    // ---- flags
+
+    pub(crate) fn set(&mut self, flags: Flags) {
+        self.edit().flags |= flags;
+    }
+
+    pub(crate) fn clear(&mut self, flags: Flags) {
+        self.edit().flags.clear(flags);
+    }
+
+    pub(crate) fn mark_subjectively_down(&mut self, now: Millis) {
+        self.set(Flags::S_DOWN);
+        self.edit().s_down_since = now;
+    }
+
+    pub(crate) fn mark_objectively_down(&mut self, now: Millis) {
+        self.set(Flags::O_DOWN);
+        self.edit().o_down_since = now;
+    }
+
+    pub(crate) fn mark_rebooted(&mut self, now: Millis) {
+        self.set(Flags::MASTER_REBOOT);
+        self.edit().reboot_since = now;
+    }
+
+    pub(crate) fn record_reconf_sent(&mut self, now: Millis) {
+        self.set(Flags::RECONF_SENT);
+        self.edit().replica.reconf_sent_time = now;
+    }
+
+    // ---- what a server reports
+
+    pub(crate) fn record_info(&mut self, text: &[u8], now: Millis) {
+        self.edit().info = Some(text.into());
+        self.edit().info_refresh = now;
+    }
+
+    /// Stores what an INFO reply says about replication.
+    pub(crate) fn record_replication(&mut self, info: &Info<'_>, now: Millis) {
+        let replica = &mut self.edit().replica;
+        replica.link_down_time = info.link_down_seconds.saturating_mul(1_000);
+        if let Some(host) = info.master_host
+            && !replica
+                .master_host
+                .as_deref()
+                .is_some_and(|known| known.eq_ignore_ascii_case(host))
+        {
+            replica.master_host = Some(host.to_owned());
+            replica.conf_change_time = now;
+        }
+        if let Some(port) = info.master_port {
+            let port = u16::try_from(port).unwrap_or(0);
+            if replica.master_port != port {
+                replica.master_port = port;
+                replica.conf_change_time = now;
+            }
+        }
+        replica.link_up = info.link_up.unwrap_or(replica.link_up);
+        replica.offset = info.offset.unwrap_or(replica.offset);
+        replica.announced = info.announced.unwrap_or(replica.announced);
+        if let Some(priority) = info.priority {
+            replica.priority = u32::try_from(priority).unwrap_or(0);
+        }
+    }
+
+    pub(crate) fn record_role(&mut self, role: Role, now: Millis) {
+        let instance = self.edit();
+        instance.role_reported = role;
+        instance.role_reported_time = now;
+        if role == Role::Replica {
+            instance.replica.conf_change_time = now;
+        }
+    }
+
+    pub(crate) fn set_last_published(&mut self, time: Millis) {
+        self.edit().last_pub = time;
+    }
+
+    // ---- what another sentinel reports
+
+    pub(crate) fn record_hello(&mut self, now: Millis) {
+        self.edit().peer.last_hello = now;
+    }
+
+    pub(crate) fn record_report(&mut self, is_master_down: bool, now: Millis) {
+        self.edit().peer.last_down_reply = now;
+        self.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
+        if is_master_down {
+            self.set(Flags::MASTER_DOWN);
+        }
+    }
+
+    pub(crate) fn record_vote(&mut self, candidate: String, epoch: u64) {
+        self.edit().peer.leader = Some(candidate);
+        self.edit().peer.leader_epoch = epoch;
+    }
+
+    /// Marks this peer's down report, if it has one, as being about the previous master.
+    pub(crate) fn mark_report_stale(&mut self) {
+        if self.is(Flags::MASTER_DOWN) {
+            self.set(Flags::STALE_REPORT);
+        }
+    }
+
+    /// Drops this peer's down report and its vote.
+    pub(crate) fn expire_report(&mut self) {
+        self.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
+        self.edit().peer.leader = None;
+    }
+
+    // ---- queries
+
     /// Returns whether this peer reports the current master as down. Redis also counts reports about the previous
     /// master.
     pub(crate) fn reports_master_down(&self) -> bool {
@@ -285,4 +417,51 @@ pub(crate) struct PeerState {
     pub(crate) last_down_reply: Millis,
     pub(crate) leader: Option<String>,
     pub(crate) leader_epoch: u64,
+}
+
+part! {
+    /// The instances of all groups.
+    #[derive(Clone, Debug, PartialEq, Eq)]
+    struct Instances(InstancesFields) {
+        all: Slots<Instance>,
+        /// Above every serial number in use.
+        next_serial: u64,
+    }
+}
+
+indexed!(Instances.all: Instance);
+
+impl Instances {
+    pub(crate) fn new() -> Self {
+        Self(InstancesFields {
+            all: Slots::default(),
+            next_serial: 1,
+        })
+    }
+
+    pub(crate) fn add(&mut self, mut instance: Instance) -> usize {
+        instance.edit().serial = self.next_serial;
+        instance.edit().live = true;
+        self.edit().next_serial += 1;
+        self.edit().all.insert(instance)
+    }
+
+    pub(crate) fn remove(&mut self, index: usize) -> Instance {
+        self.edit().all.remove(index)
+    }
+
+    /// Applies `pause` to the timers that can mark a master down, if it uses one of these links.
+    pub(crate) fn pause_master_timers(&mut self, links: &BTreeSet<usize>, pause: impl Fn(&mut Millis)) {
+        for (_, master) in self.edit().all.iter_mut() {
+            if master.kind == InstanceKind::Master && links.contains(&master.link) {
+                pause(&mut master.edit().reboot_since);
+                pause(&mut master.edit().role_reported_time);
+            }
+        }
+    }
+
+    /// Returns whether the instance that had this index and serial number still exists.
+    pub(crate) fn exists(&self, index: usize, serial: u64) -> bool {
+        self.all.get(index).is_some_and(|instance| instance.serial == serial)
+    }
 }

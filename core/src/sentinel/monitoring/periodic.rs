@@ -2,9 +2,11 @@
 
 use alloc::vec::Vec;
 
-use super::instance::{FailoverState, Flags, InstanceKind, Role};
+use super::instance::{Flags, InstanceKind, Role};
 use super::links::{LinkKind, PendingKind};
-use crate::sentinel::machine::{Millis, NEVER, Sentinel};
+use super::schedule::NEXT_TICK;
+use crate::sentinel::failover::state::FailoverState;
+use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::reports::trace::Trace;
 
 /// The maximum number of commands awaiting a reply on a link, per instance that uses it.
@@ -13,18 +15,16 @@ const MAX_PENDING_COMMANDS: u32 = 100;
 impl Sentinel {
     /// Handles every instance that is due (`sentinelHandleDictOfRedisInstances`).
     pub(crate) fn handle_groups(&mut self, now: Millis) {
-        if core::mem::take(&mut self.order_stale) {
-            self.rebuild_order();
-        }
+        self.schedule.update_order(&self.groups);
         let mut switch = None;
-        for at in 0..self.order.len() {
-            let index = self.order[at];
-            if now < self.due[index] {
+        for at in 0..self.schedule.order.len() {
+            let index = self.schedule.order[at];
+            if now < self.schedule.due[index] {
                 continue;
             }
             self.handle(index, now);
             let group = self.instances[index].group;
-            if self.groups[group].failover_state == FailoverState::UpdateConfig {
+            if self.groups[group].failover.state == FailoverState::UpdateConfig {
                 // Only one switch per tick: the last one found.
                 switch = Some(group);
             }
@@ -34,23 +34,13 @@ impl Sentinel {
         }
     }
 
-    fn rebuild_order(&mut self) {
-        self.order.clear();
-        for &group in &self.masters {
-            let state = &self.groups[group];
-            self.order.push(state.master);
-            self.order.extend(&state.replicas);
-            self.order.extend(&state.sentinels);
-        }
-    }
-
     /// Runs the monitoring and failover steps for one instance (`sentinelHandleRedisInstance`).
     fn handle(&mut self, index: usize, now: Millis) {
         self.reconnect(index, now);
         self.send_periodic(index, now);
-        if self.tilt {
-            if now.saturating_sub(self.tilt_start) < self.config.timing.tilt_period {
-                self.due[index] = NEVER;
+        if self.tilt.is_on {
+            if now.saturating_sub(self.tilt.since) < self.config.timing.tilt_period {
+                self.schedule.wake(index);
                 return;
             }
             self.leave_tilt();
@@ -66,11 +56,12 @@ impl Sentinel {
             self.failover_step(group, now);
             needs_next_tick = self.ask_other_sentinels(group, false, now);
         }
-        self.due[index] = if needs_next_tick {
-            NEVER
+        let due = if needs_next_tick {
+            NEXT_TICK
         } else {
             self.next_due(index, now)
         };
+        self.schedule.set_due(index, due);
     }
 
     /// Returns the earliest time at which the instance may need handling, unless an input affects it first.
@@ -82,7 +73,7 @@ impl Sentinel {
             && (instance.is(Flags::S_DOWN | Flags::O_DOWN | Flags::FAILOVER_IN_PROGRESS | Flags::MASTER_REBOOT)
                 || instance.role_reported != Role::Master)
         {
-            return NEVER;
+            return NEXT_TICK;
         }
         let mut due = if link.disconnected {
             link.last_reconnect.saturating_add(timing.ping)
@@ -113,7 +104,7 @@ impl Sentinel {
             due = due.min(idle_at.max(link.pubsub_since.saturating_add(timing.min_link_reconnect)));
         }
         // Limits trigger when exceeded, not when reached, so anything due by now is checked again on the next tick.
-        if due <= now { NEVER } else { due }
+        if due <= now { NEXT_TICK } else { due }
     }
 
     fn info_period(&self, index: usize) -> Millis {
@@ -159,10 +150,7 @@ impl Sentinel {
     pub(crate) fn send_ping(&mut self, index: usize, now: Millis) {
         let argv = Vec::from([self.renamed(index, "PING")]);
         self.send(index, PendingKind::Ping, argv);
-        let link = &mut self.links[self.instances[index].link];
-        link.last_ping = now;
-        // Keep the time of the oldest unanswered PING.
-        link.act_ping.get_or_insert(now);
+        self.links[self.instances[index].link].record_ping(now);
     }
 
     /// Closes inactive connections, so that they are reopened (`sentinelCheckSubjectivelyDown`).

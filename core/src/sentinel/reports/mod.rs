@@ -2,5 +2,6 @@
 
 pub(crate) mod error;
 pub(crate) mod events;
+pub(crate) mod output;
 pub(crate) mod status;
 pub(crate) mod trace;

@@ -4,8 +4,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::sentinel::address::Address;
+use crate::sentinel::failover::state::FailoverState;
 use crate::sentinel::machine::{Millis, NEVER, Sentinel};
-use crate::sentinel::monitoring::instance::{FailoverState, Flags, Instance, InstanceKind, Role};
+use crate::sentinel::monitoring::instance::{Flags, Instance, InstanceKind, Role};
 
 /// A snapshot of a sentinel's state. Timestamps are in milliseconds on the driver's clock, and are absent if the event
 /// has never happened.
@@ -152,9 +153,14 @@ impl Sentinel {
     pub fn status(&self) -> Status {
         Status {
             id: self.config.id.clone(),
-            current_epoch: self.current_epoch,
-            tilt_since: self.tilt.then_some(self.tilt_start),
-            masters: self.masters.iter().map(|&group| self.master_status(group)).collect(),
+            current_epoch: self.epoch.current,
+            tilt_since: self.tilt.is_on.then_some(self.tilt.since),
+            masters: self
+                .groups
+                .by_name
+                .iter()
+                .map(|&group| self.master_status(group))
+                .collect(),
         }
     }
 
@@ -166,7 +172,8 @@ impl Sentinel {
         let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
         let agree = sentinels.iter().filter(|peer| peer.reports_master_down()).count();
         let retry_at = state
-            .failover_start
+            .failover
+            .start
             .saturating_add(state.config.failover_timeout.saturating_mul(2));
         MasterStatus {
             name: state.config.name.clone(),
@@ -176,14 +183,14 @@ impl Sentinel {
             majority: count(sentinels.len().div_ceil(2) + 1),
             agree: count(agree) + u32::from(master.is(Flags::S_DOWN)),
             config_epoch: state.config_epoch,
-            leader: state.leader.clone(),
-            leader_epoch: state.leader_epoch,
-            failover_state: state.failover_state,
-            failover_epoch: state.failover_epoch,
-            failover_start: unless_never(state.failover_start),
-            next_failover: unless_never(state.failover_start).map(|_| retry_at),
-            failover_state_change: unless_never(state.failover_state_change),
-            promoted: state.promoted.map(|index| self.instances[index].name.clone()),
+            leader: state.ballot.candidate.clone(),
+            leader_epoch: state.ballot.epoch,
+            failover_state: state.failover.state,
+            failover_epoch: state.failover.epoch,
+            failover_start: unless_never(state.failover.start),
+            next_failover: unless_never(state.failover.start).map(|_| retry_at),
+            failover_state_change: unless_never(state.failover.state_since),
+            promoted: state.failover.promoted.map(|index| self.instances[index].name.clone()),
             down_after: state.config.down_after,
             failover_timeout: state.config.failover_timeout,
             parallel_syncs: state.config.parallel_syncs,

@@ -9,6 +9,7 @@ use crate::cluster::bus::NodeFlags;
 use crate::cluster::node::machine::Node;
 use crate::cluster::node::peers::table::PeerIndex;
 use crate::cluster::node::reports::output::Output;
+use crate::cluster::node::slots::epochs::Epochs;
 use crate::cluster::{SLOTS, key_slot};
 use crate::resp::Value;
 
@@ -119,8 +120,7 @@ impl Node {
             ("replicate", _) => self.replicate_command(third),
             ("reset", 2 | 3) => self.reset_command(argv),
             ("saveconfig", _) => {
-                self.todo.save = true;
-                self.todo.fsync = true;
+                self.deferred.save_durably();
                 ok()
             }
             ("set-config-epoch", _) => self.set_epoch_command(third),
@@ -155,7 +155,7 @@ impl Node {
 
     /// Starts a handshake, unless one with the same address is in progress (`clusterStartHandshake`).
     fn start_handshake(&mut self, ip: &str, port: u16, bus_port: u16) {
-        let in_progress = self.order.iter().any(|(_, index)| {
+        let in_progress = self.peers.by_id.iter().any(|(_, index)| {
             let peer = &self.peers[*index];
             let same = peer.ip.eq_ignore_ascii_case(ip) && peer.port == port && peer.bus_port == bus_port;
             peer.is(NodeFlags::HANDSHAKE) && same
@@ -165,10 +165,7 @@ impl Node {
         }
         let id = self.random_id();
         if let Some(index) = self.add_peer(id, NodeFlags::HANDSHAKE.with(NodeFlags::MEET)) {
-            let peer = &mut self.peers[index];
-            peer.ip = ip.into();
-            peer.port = port;
-            peer.bus_port = bus_port;
+            self.peers[index].set_address(ip.into(), port, 0, bus_port);
         }
     }
 
@@ -176,7 +173,7 @@ impl Node {
         let Some(index) = self.lookup_text(word) else {
             return unknown_node(word);
         };
-        if index == self.me {
+        if index == self.peers.me {
             return error("I tried hard but I can't forget myself...");
         }
         if self.myself().is_replica() && self.myself().replica_of == Some(index) {
@@ -184,8 +181,8 @@ impl Node {
         }
         self.add_to_blacklist(self.peers[index].id);
         self.remove_peer(index);
-        self.todo.update_state = true;
-        self.todo.save = true;
+        self.deferred.update_state();
+        self.deferred.save();
         ok()
     }
 
@@ -193,19 +190,19 @@ impl Node {
         let Some(index) = self.lookup_text(word) else {
             return unknown_node(word);
         };
-        if index == self.me {
+        if index == self.peers.me {
             return error("Can't replicate myself");
         }
         if self.peers[index].is_replica() {
             return error("I can only replicate a master, not a replica.");
         }
         let me = self.myself();
-        if me.is_master() && (me.slot_count != 0 || !self.keys.is_empty()) {
+        if me.is_master() && (me.slot_count != 0 || !self.slots.keys.is_empty()) {
             return error("To set a master the node must be empty and without assigned slots.");
         }
         self.set_master(index);
-        self.todo.update_state = true;
-        self.todo.save = true;
+        self.deferred.update_state();
+        self.deferred.save();
         ok()
     }
 
@@ -234,12 +231,12 @@ impl Node {
     }
 
     fn flush_slots(&mut self) -> Value {
-        if !self.keys.is_empty() {
+        if !self.slots.keys.is_empty() {
             return error("DB must be empty to perform CLUSTER FLUSHSLOTS.");
         }
-        self.drop_slots_of(self.me);
-        self.todo.update_state = true;
-        self.todo.save = true;
+        self.drop_slots_of(self.peers.me);
+        self.deferred.update_state();
+        self.deferred.save();
         ok()
     }
 
@@ -250,16 +247,16 @@ impl Node {
         let Ok(number) = u64::try_from(epoch) else {
             return error(&format!("Invalid config epoch specified: {epoch}"));
         };
-        if self.order.len() > 1 {
+        if self.peers.by_id.len() > 1 {
             return error("The user can assign a config epoch only when the node does not know any other node.");
         }
         if self.config_epoch() != 0 {
             return error("Node config epoch is already non-zero");
         }
-        self.peers[self.me].config_epoch = number;
-        self.current_epoch = self.current_epoch.max(number);
-        self.todo.update_state = true;
-        self.todo.save = true;
+        self.peers.myself_mut().set_config_epoch(number);
+        self.epochs.raise_to(number);
+        self.deferred.update_state();
+        self.deferred.save();
         ok()
     }
 
@@ -269,7 +266,7 @@ impl Node {
             Some(b"hard") => true,
             Some(_) => return error("syntax error"),
         };
-        if self.myself().is_master() && !self.keys.is_empty() {
+        if self.myself().is_master() && !self.slots.keys.is_empty() {
             return error("CLUSTER RESET can't be called with master nodes containing keys");
         }
         self.reset(hard);
@@ -279,33 +276,29 @@ impl Node {
     /// `clusterReset`.
     fn reset(&mut self, hard: bool) {
         // The node leaves its shard, whose ID may be this node's ID.
-        if (hard || self.myself().is_replica()) && self.myself().labels.shard.is_some() {
+        if (hard || self.myself().is_replica()) && self.myself().labels.has_shard() {
             let shard = self.random_id();
-            self.peers[self.me].labels.shard = Some(shard);
+            self.peers.myself_mut().labels_mut().set_shard(shard);
         }
         if self.myself().is_replica() {
-            self.set_as_master(self.me);
-            self.replicating = false;
-            self.push(Output::BecomePrimary);
+            self.stop_replicating();
             self.push(Output::DeleteAllKeys);
-            self.keys.clear();
+            self.slots.clear_keys();
         }
-        self.migrating.clear();
-        self.importing.clear();
+        self.open_slots.clear();
         self.reset_manual_failover();
         (0..SLOTS).for_each(|slot| self.remove_slot(slot));
         let others: Vec<PeerIndex> = self
             .peer_indices()
             .into_iter()
-            .filter(|index| *index != self.me)
+            .filter(|index| *index != self.peers.me)
             .collect();
         others.into_iter().for_each(|index| self.remove_peer(index));
         if hard {
-            self.current_epoch = 0;
-            self.peers[self.me].config_epoch = 0;
-            self.last_vote_epoch = 0;
+            self.epochs = Epochs::default();
+            self.peers.myself_mut().set_config_epoch(0);
             let id = self.random_id();
-            self.rename_peer(self.me, id);
+            self.rename_peer(self.peers.me, id);
         }
         self.save_and_update_state();
     }

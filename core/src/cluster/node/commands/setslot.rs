@@ -48,7 +48,7 @@ impl Node {
 
     /// `checkSlotAssignmentsOrReply`.
     fn select_slot(&self, slot: u16, delete: bool, chosen: &mut SlotSet) -> Result<(), Value> {
-        match (delete, self.owners.get(slot)) {
+        match (delete, self.slots.owners.get(slot)) {
             (true, None) => Err(error(&format!("Slot {slot} is already unassigned"))),
             (false, Some(_)) => Err(error(&format!("Slot {slot} is already busy"))),
             _ if !chosen.insert(slot) => Err(error(&format!("Slot {slot} specified multiple times"))),
@@ -59,14 +59,14 @@ impl Node {
     /// `clusterUpdateSlots`.
     fn apply_slot_changes(&mut self, chosen: &SlotSet, delete: bool) -> Value {
         for slot in chosen.iter() {
-            self.importing.remove(&slot);
+            self.open_slots.end_import(slot);
             match delete {
                 true => self.remove_slot(slot),
-                false => self.add_slot(self.me, slot),
+                false => self.add_slot(self.peers.me, slot),
             }
         }
-        self.todo.update_state = true;
-        self.todo.save = true;
+        self.deferred.update_state();
+        self.deferred.save();
         ok()
     }
 
@@ -83,8 +83,8 @@ impl Node {
             (b"migrating", Some(node), 5) => self.set_migrating(slot, node),
             (b"importing", Some(node), 5) => self.set_importing(slot, node),
             (b"stable", None, _) => {
-                self.importing.remove(&slot);
-                self.migrating.remove(&slot);
+                self.open_slots.end_import(slot);
+                self.open_slots.end_migration(slot);
                 Ok(())
             }
             (b"node", Some(node), 5) => self.set_owner(slot, node),
@@ -95,26 +95,26 @@ impl Node {
         if let Err(refusal) = refusal {
             return refusal;
         }
-        self.todo.save = true;
-        self.todo.update_state = true;
+        self.deferred.save();
+        self.deferred.update_state();
         ok()
     }
 
     fn set_migrating(&mut self, slot: u16, node: &[u8]) -> Result<(), Value> {
-        if self.owners.get(slot) != Some(self.me) {
+        if self.slots.owners.get(slot) != Some(self.peers.me) {
             return Err(error(&format!("I'm not the owner of hash slot {slot}")));
         }
         let to = self.other_master(node)?;
-        self.migrating.insert(slot, to);
+        self.open_slots.start_migration(slot, to);
         Ok(())
     }
 
     fn set_importing(&mut self, slot: u16, node: &[u8]) -> Result<(), Value> {
-        if self.owners.get(slot) == Some(self.me) {
+        if self.slots.owners.get(slot) == Some(self.peers.me) {
             return Err(error(&format!("I'm already the owner of hash slot {slot}")));
         }
         let from = self.other_master(node)?;
-        self.importing.insert(slot, from);
+        self.open_slots.start_import(slot, from);
         Ok(())
     }
 
@@ -134,22 +134,22 @@ impl Node {
     fn set_owner(&mut self, slot: u16, node: &[u8]) -> Result<(), Value> {
         let index = self.lookup_text(node).ok_or_else(|| unknown_node(node))?;
         let index = self.master_only(index)?;
-        let was_mine = self.owners.get(slot) == Some(self.me);
-        if was_mine && index != self.me && self.keys_in(slot) != 0 {
+        let was_mine = self.slots.owners.get(slot) == Some(self.peers.me);
+        if was_mine && index != self.peers.me && self.keys_in(slot) != 0 {
             return Err(error(&format!(
                 "Can't assign hashslot {slot} to a different node while I still hold keys for this hash slot."
             )));
         }
         if self.keys_in(slot) == 0 {
-            self.migrating.remove(&slot);
+            self.open_slots.end_migration(slot);
         }
         self.remove_slot(slot);
         self.add_slot(index, slot);
-        if was_mine && index != self.me && self.myself().slot_count == 0 && self.config.allow_replica_migration {
+        if was_mine && index != self.peers.me && self.myself().slot_count == 0 && self.config.allow_replica_migration {
             self.set_master(index);
             self.save_and_update_state();
         }
-        if index == self.me && self.importing.remove(&slot).is_some() {
+        if index == self.peers.me && self.open_slots.end_import(slot) {
             // Bump the epoch, so that the other nodes accept the new owner.
             self.bump_epoch();
             self.broadcast_pong();

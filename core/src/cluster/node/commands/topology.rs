@@ -16,7 +16,7 @@ impl Node {
     /// Returns the text of `CLUSTER NODES`, sorted by node ID.
     pub fn nodes_text(&self) -> String {
         let mut text = String::new();
-        for (_, index) in &self.order {
+        for (_, index) in &self.peers.by_id {
             text.push_str(&self.node_line(*index));
             text.push('\n');
         }
@@ -26,7 +26,7 @@ impl Node {
     /// Returns the text of `nodes.conf`: like `CLUSTER NODES`, but without nodes that are still in the handshake.
     pub(crate) fn file_text(&self) -> String {
         let mut text = String::new();
-        for (_, index) in &self.order {
+        for (_, index) in &self.peers.by_id {
             if !self.peers[*index].is(NodeFlags::HANDSHAKE) {
                 text.push_str(&self.labelled_line(*index, &self.labels_of(*index)));
                 text.push('\n');
@@ -35,7 +35,7 @@ impl Node {
         let _ = writeln!(
             text,
             "vars currentEpoch {} lastVoteEpoch {}",
-            self.current_epoch, self.last_vote_epoch
+            self.epochs.current, self.epochs.last_vote
         );
         text
     }
@@ -72,18 +72,23 @@ impl Node {
                 false => write!(line, " {first}-{last}"),
             };
         }
-        if index == self.me {
+        if index == self.peers.me {
             self.write_open_slots(&mut line);
         }
         line
     }
 
     fn write_open_slots(&self, line: &mut String) {
-        let migrating = self.migrating.iter().map(|(slot, index)| (*slot, "->-", *index));
+        let migrating = self
+            .open_slots
+            .migrating
+            .iter()
+            .map(|(slot, index)| (*slot, "->-", *index));
         let importing = self
+            .open_slots
             .importing
             .iter()
-            .filter(|(slot, _)| !self.migrating.contains_key(slot));
+            .filter(|(slot, _)| !self.open_slots.migrating.contains_key(slot));
         let mut open: Vec<(u16, &str, PeerIndex)> = migrating.collect();
         open.extend(importing.map(|(slot, index)| (*slot, "-<-", *index)));
         open.sort();
@@ -95,7 +100,7 @@ impl Node {
     /// Returns the text of `CLUSTER INFO`.
     pub fn info_text(&self) -> String {
         let (mut assigned, mut suspected, mut failed) = (0_u32, 0_u32, 0_u32);
-        for (_, index) in &self.order {
+        for (_, index) in &self.peers.by_id {
             let peer = &self.peers[*index];
             let count = u32::from(peer.slot_count);
             assigned += count;
@@ -106,22 +111,26 @@ impl Node {
             }
         }
         let me = self.myself();
-        let master = me.replica_of.filter(|_| me.is_replica()).unwrap_or(self.me);
+        let master = me.replica_of.filter(|_| me.is_replica()).unwrap_or(self.peers.me);
         let mut text = String::new();
-        let state = if self.state == ClusterState::Ok { "ok" } else { "fail" };
+        let state = if self.health.state == ClusterState::Ok {
+            "ok"
+        } else {
+            "fail"
+        };
         let _ = write!(
             text,
             "cluster_state:{state}\r\ncluster_slots_assigned:{assigned}\r\ncluster_slots_ok:{}\r\n\
              cluster_slots_pfail:{suspected}\r\ncluster_slots_fail:{failed}\r\ncluster_known_nodes:{}\r\n\
              cluster_size:{}\r\ncluster_current_epoch:{}\r\ncluster_my_epoch:{}\r\n",
             assigned - suspected - failed,
-            self.order.len(),
-            self.size,
-            self.current_epoch,
+            self.peers.by_id.len(),
+            self.health.size,
+            self.epochs.current,
             self.peers[master].config_epoch,
         );
-        write_counts(&mut text, "sent", &self.sent);
-        write_counts(&mut text, "received", &self.received);
+        write_counts(&mut text, "sent", &self.links.sent);
+        write_counts(&mut text, "received", &self.links.received);
         text.push_str("total_cluster_links_buffer_limit_exceeded:0\r\n");
         text
     }
@@ -130,7 +139,9 @@ impl Node {
     pub(crate) fn slots_value(&self) -> Value {
         let mut ranges: Vec<(u16, u16, PeerIndex)> = Vec::new();
         for slot in 0..SLOTS {
-            let Some(index) = self.owners.get(slot) else { continue };
+            let Some(index) = self.slots.owners.get(slot) else {
+                continue;
+            };
             match ranges.last_mut() {
                 Some((_, last, owner)) if *owner == index && *last + 1 == slot => *last = slot,
                 _ => ranges.push((slot, slot, index)),
@@ -172,8 +183,8 @@ impl Node {
     }
 
     fn offset_of(&self, index: PeerIndex) -> u64 {
-        if index == self.me {
-            self.offset
+        if index == self.peers.me {
+            self.replication.offset
         } else {
             self.peers[index].offset
         }
@@ -182,7 +193,8 @@ impl Node {
     /// `CLUSTER SHARDS`.
     pub(crate) fn shards_value(&self) -> Value {
         let masters = self
-            .order
+            .peers
+            .by_id
             .iter()
             .map(|(_, index)| *index)
             .filter(|index| self.peers[*index].is_master());
@@ -233,7 +245,7 @@ impl Node {
 
     /// `CLUSTER LINKS`.
     pub(crate) fn links_value(&self) -> Value {
-        let links = self.links.values().filter_map(|link| {
+        let links = self.links.open.values().filter_map(|link| {
             let peer = &self.peers[link.peer?];
             let direction = if link.inbound { "from" } else { "to" };
             Some(Value::Map(

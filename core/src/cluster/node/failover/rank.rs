@@ -3,7 +3,7 @@
 use crate::cluster::bus::NodeFlags;
 use crate::cluster::node::config::Profile;
 use crate::cluster::node::machine::{Millis, Node};
-use crate::cluster::node::peers::table::Peer;
+use crate::cluster::node::peers::peer::Peer;
 
 /// The time allowed for a `FAIL` message to propagate.
 const PROPAGATION_DELAY: Millis = 500;
@@ -21,7 +21,7 @@ impl Node {
     /// waits longer, because it may not know the other replicas yet.
     pub(crate) fn base_delay(&mut self) -> Millis {
         let unit = self.delay_unit();
-        let is_new = self.config.profile == Profile::Valkey && self.offset == 0;
+        let is_new = self.config.profile == Profile::Valkey && self.replication.offset == 0;
         unit + self.random.below(unit.max(1)) + if is_new { PROPAGATION_DELAY } else { 0 }
     }
 
@@ -35,8 +35,8 @@ impl Node {
     pub(crate) fn rank(&self) -> u32 {
         let break_ties_by_id = self.config.profile == Profile::Valkey;
         let goes_first = |other: &&Peer| {
-            other.offset > self.offset
-                || (break_ties_by_id && other.offset == self.offset && other.id < self.myself().id)
+            other.offset > self.replication.offset
+                || (break_ties_by_id && other.offset == self.replication.offset && other.id < self.myself().id)
         };
         let eligible = self.siblings().filter(|other| !other.is(NodeFlags::NO_FAILOVER));
         eligible.filter(goes_first).count() as u32
@@ -48,9 +48,9 @@ impl Node {
         if self.config.profile != Profile::Valkey {
             return 0;
         }
-        let own = self.shard_of(self.me);
+        let own = self.shard_of(self.peers.me);
         let max_wait = u64::from(self.config.replica_validity_factor).saturating_mul(self.config.node_timeout);
-        let before = self.order.iter().filter(|(_, index)| {
+        let before = self.peers.by_id.iter().filter(|(_, index)| {
             let master = &self.peers[*index];
             let expired = max_wait != 0 && self.now.saturating_sub(master.fail_time) > max_wait;
             let needs_election = master.is(NodeFlags::FAIL) && master.is_voting() && !master.replicas.is_empty();
@@ -63,7 +63,7 @@ impl Node {
     /// offset (valkey#2227).
     pub(crate) fn is_best_ranked(&self) -> bool {
         self.config.profile == Profile::Valkey
-            && self.offset != 0
+            && self.replication.offset != 0
             && (self.election.rank, *self.election.shard_rank) == (0, 0)
             && self.siblings().all(|other| other.is(NodeFlags::MY_PRIMARY_FAIL))
     }
@@ -87,7 +87,7 @@ impl Node {
             .into_iter()
             .flat_map(|index| &self.peers[index].replicas);
         replicas
-            .filter(|index| **index != self.me)
+            .filter(|index| **index != self.peers.me)
             .map(|index| &self.peers[*index])
     }
 }

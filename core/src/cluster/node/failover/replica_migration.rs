@@ -39,7 +39,7 @@ impl Node {
 
     pub(crate) fn migrate_if_due(&mut self, orphans: Orphans) {
         let can_help = orphans.masters > 0 && orphans.most >= 2 && orphans.own == orphans.most;
-        if !can_help || !self.config.allow_replica_migration || self.state != ClusterState::Ok {
+        if !can_help || !self.config.allow_replica_migration || self.health.state != ClusterState::Ok {
             return;
         }
         let Some(master) = self.myself().replica_of else { return };
@@ -53,7 +53,7 @@ impl Node {
             return;
         }
         let (target, candidate) = self.find_orphan(orphans.most);
-        let Some(target) = target.filter(|_| candidate == self.me) else {
+        let Some(target) = target.filter(|_| candidate == self.peers.me) else {
             return;
         };
         if self.now.saturating_sub(self.peers[target].orphaned_since) > DELAY {
@@ -68,7 +68,7 @@ impl Node {
     /// Returns the first orphaned master, and the replica that should migrate: the one with the smallest ID among those
     /// of the masters with the most replicas.
     fn find_orphan(&mut self, most: usize) -> (Option<PeerIndex>, PeerIndex) {
-        let (mut target, mut candidate) = (None, self.me);
+        let (mut target, mut candidate) = (None, self.peers.me);
         for index in self.peer_indices() {
             let peer = &self.peers[index];
             let working = if peer.is_master() {
@@ -91,10 +91,10 @@ impl Node {
                     target = Some(index);
                 }
                 if peer.orphaned_since == 0 {
-                    peer.orphaned_since = now;
+                    peer.set_orphaned_since(now);
                 }
             } else {
-                peer.orphaned_since = 0;
+                peer.set_orphaned_since(0);
             }
         }
         (target, candidate)

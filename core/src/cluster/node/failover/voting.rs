@@ -13,16 +13,15 @@ impl Node {
             Ok(master) => master,
             Err(reason) => return self.trace(|_| Trace::VoteRefused { to, reason }),
         };
-        self.last_vote_epoch = self.current_epoch;
-        self.peers[master].voted_time = self.now;
-        self.todo.save = true;
-        self.todo.fsync = true;
+        self.epochs.record_vote(self.epochs.current);
+        self.peers[master].record_vote(self.now);
+        self.deferred.save_durably();
         if let Some(link) = self.peers[candidate].link {
             self.send(link, Body::AuthAck, MessageFlags::default());
         }
         self.trace(|node| Trace::VoteGranted {
             to,
-            epoch: node.current_epoch,
+            epoch: node.epochs.current,
         });
     }
 
@@ -32,15 +31,15 @@ impl Node {
             return Err(VoteRefusal::NotVoting);
         }
         // The request's epoch cannot be higher, because receiving it has already raised ours.
-        if request.current_epoch < self.current_epoch {
+        if request.current_epoch < self.epochs.current {
             return Err(VoteRefusal::OldEpoch {
                 requested: request.current_epoch,
-                current: self.current_epoch,
+                current: self.epochs.current,
             });
         }
-        if self.last_vote_epoch == self.current_epoch {
+        if self.epochs.last_vote == self.epochs.current {
             return Err(VoteRefusal::AlreadyVoted {
-                epoch: self.current_epoch,
+                epoch: self.epochs.current,
             });
         }
         if self.peers[candidate].is_master() {
@@ -68,19 +67,5 @@ impl Node {
             }
         }
         Ok(master)
-    }
-
-    /// Handles a vote. It counts if it is from a master with slots, and not from an earlier election.
-    pub(crate) fn handle_vote(&mut self, sender: PeerIndex, header: &Header) {
-        let from = self.peers[sender].id;
-        if !self.peers[sender].is_voting() || header.current_epoch < self.election.epoch {
-            return self.trace(|_| Trace::VoteIgnored { from });
-        }
-        self.election.votes = self.election.votes.saturating_add(1);
-        self.todo.failover = true;
-        self.trace(|node| Trace::VoteReceived {
-            from,
-            votes: node.election.votes,
-        });
     }
 }

@@ -9,7 +9,7 @@ use crate::cluster::node::reports::trace::Trace;
 impl Node {
     /// Returns the number of masters that form a majority.
     pub(crate) fn quorum(&self) -> u32 {
-        self.size / 2 + 1
+        self.health.size / 2 + 1
     }
 
     /// Returns whether a node's failure reports count. Redis counts every master, Valkey only masters with slots.
@@ -30,7 +30,7 @@ impl Node {
             node: node.peers[index].id,
             silent_ms,
         });
-        if self.config.profile == Profile::Valkey && self.may_report(self.me) {
+        if self.config.profile == Profile::Valkey && self.may_report(self.peers.me) {
             self.fail_if_agreed(index);
         }
         true
@@ -38,12 +38,9 @@ impl Node {
 
     /// `clusterNodeAddFailureReport`.
     pub(crate) fn add_report(&mut self, index: PeerIndex, by: PeerIndex) {
-        let now = self.now;
-        if let Some((_, time)) = self.peers[index].reports.iter_mut().find(|(known, _)| *known == by) {
-            *time = now;
+        if !self.peers[index].add_report(by, self.now) {
             return;
         }
-        self.peers[index].reports.push((by, now));
         self.trace(|node| Trace::FailureReported {
             node: node.peers[index].id,
             by: node.peers[by].id,
@@ -52,9 +49,7 @@ impl Node {
 
     /// `clusterNodeDelFailureReport`.
     pub(crate) fn withdraw_report(&mut self, index: PeerIndex, by: PeerIndex) {
-        let before = self.peers[index].reports.len();
-        self.peers[index].reports.retain(|(known, _)| *known != by);
-        if self.peers[index].reports.len() != before {
+        if self.peers[index].withdraw_report(by) {
             self.expire_reports(index);
             self.trace(|node| Trace::ReportWithdrawn {
                 node: node.peers[index].id,
@@ -71,10 +66,8 @@ impl Node {
 
     /// Drops reports older than two node timeouts (`clusterNodeCleanupFailureReports`).
     fn expire_reports(&mut self, index: PeerIndex) {
-        let (now, limit) = (self.now, self.config.node_timeout.saturating_mul(2));
-        self.peers[index]
-            .reports
-            .retain(|(_, time)| now.saturating_sub(*time) <= limit);
+        let oldest = self.now.saturating_sub(self.config.node_timeout.saturating_mul(2));
+        self.peers[index].drop_reports_before(oldest);
     }
 
     /// Marks a suspected node as FAIL if a majority agrees, and broadcasts that (`markNodeAsFailingIfNeeded`). Replicas
@@ -84,7 +77,7 @@ impl Node {
             return;
         }
         let needed = self.quorum();
-        let reports = self.count_reports(index) + u32::from(self.may_report(self.me));
+        let reports = self.count_reports(index) + u32::from(self.may_report(self.peers.me));
         if reports < needed {
             return self.trace(|node| Trace::FailureNotAgreed {
                 node: node.peers[index].id,
@@ -119,23 +112,23 @@ impl Node {
         let now = self.now;
         let peer = &mut self.peers[index];
         peer.clear(NodeFlags::PFAIL);
-        peer.set(NodeFlags::FAIL);
-        peer.fail_time = now;
+        peer.mark_failed(now);
         // Valkey does not wait for the next cron (valkey#2209).
-        self.todo.failover |= self.config.profile == Profile::Valkey && self.myself().replica_of == Some(index);
-        self.todo.update_state = true;
-        self.todo.save = true;
+        if self.config.profile == Profile::Valkey && self.myself().replica_of == Some(index) {
+            self.deferred.check_failover();
+        }
+        self.deferred.update_state();
+        self.deferred.save();
     }
 
     /// Records a pong from a node, and clears its failure flags where allowed.
     pub(crate) fn record_pong(&mut self, index: PeerIndex) {
         let peer = &mut self.peers[index];
-        peer.pong_received = self.now;
-        peer.ping_sent = 0;
+        peer.record_pong(self.now);
         if peer.is(NodeFlags::PFAIL) {
             peer.clear(NodeFlags::PFAIL);
-            self.todo.update_state = true;
-            self.todo.save = true;
+            self.deferred.update_state();
+            self.deferred.save();
             self.trace(|node| Trace::SuspicionCleared {
                 node: node.peers[index].id,
             });
@@ -151,8 +144,8 @@ impl Node {
         let old = self.now.saturating_sub(peer.fail_time) > self.config.node_timeout.saturating_mul(2);
         if peer.is_replica() || peer.slot_count == 0 || (peer.is_master() && old) {
             peer.clear(NodeFlags::FAIL);
-            self.todo.update_state = true;
-            self.todo.save = true;
+            self.deferred.update_state();
+            self.deferred.save();
             self.trace(|node| Trace::FailureCleared {
                 node: node.peers[index].id,
             });

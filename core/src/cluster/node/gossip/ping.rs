@@ -17,15 +17,15 @@ impl Node {
     /// Builds a header (`clusterBuildMessageHdr`). A replica sends its master's slots and config epoch.
     pub(crate) fn header(&self, mut flags: MessageFlags) -> Header {
         let me = self.myself();
-        let master = me.replica_of.filter(|_| me.is_replica()).unwrap_or(self.me);
+        let master = me.replica_of.filter(|_| me.is_replica()).unwrap_or(self.peers.me);
         if me.is_master() && self.manual.end != 0 {
             flags.set(MessageFlags::PAUSED);
         }
         Header {
             port: me.port,
-            current_epoch: self.current_epoch,
+            current_epoch: self.epochs.current,
             config_epoch: self.peers[master].config_epoch,
-            offset: self.offset,
+            offset: self.replication.offset,
             sender: me.id,
             slots: self.peers[master].slots.clone(),
             replica_of: me.replica_of.map(|index| self.peers[index].id),
@@ -34,16 +34,16 @@ impl Node {
             other_port: me.other_port,
             bus_port: me.bus_port,
             flags: me.flags.with(self.master_failed_flag()),
-            cluster_down: self.state == crate::cluster::node::reports::output::ClusterState::Fail,
+            cluster_down: self.health.state == crate::cluster::node::reports::output::ClusterState::Fail,
             message_flags: flags,
         }
     }
 
     /// Sends a ping, pong or meet (`clusterSendPing`).
     pub(crate) fn send_ping(&mut self, id: LinkId, kind: MessageKind) {
-        let Some(link) = self.links.get(&id) else { return };
+        let Some(link) = self.links.open.get(&id) else { return };
         if let Some(index) = link.peer.filter(|_| !link.inbound && kind == MessageKind::Ping) {
-            self.peers[index].ping_sent = self.now;
+            self.peers[index].record_ping(self.now);
         }
         let chosen = self.choose_gossip();
         let mut ping = Ping {
@@ -56,7 +56,7 @@ impl Node {
         if !self.myself().hostname.is_empty() {
             ping.extensions.push(Extension::hostname(&self.myself().hostname));
         }
-        let peer = self.links.get(&id).and_then(|link| link.peer);
+        let peer = self.links.open.get(&id).and_then(|link| link.peer);
         if peer.is_some_and(|index| *self.peers[index].reads_extensions) {
             ping.extensions.extend(self.blacklist_extensions());
             self.add_label_extensions(&mut ping.extensions);
@@ -75,7 +75,7 @@ impl Node {
 
     /// Chooses the nodes to gossip about: a random tenth of all nodes (at least three), and every suspected node.
     fn choose_gossip(&mut self) -> Vec<PeerIndex> {
-        let total = self.order.len();
+        let total = self.peers.by_id.len();
         let mut fresh = total.saturating_sub(2);
         let wanted = (total / 10).max(3).min(fresh);
         let mut chosen = Vec::new();
@@ -85,7 +85,7 @@ impl Node {
             }
             let index = self.random_peer();
             let peer = &self.peers[index];
-            if index == self.me || peer.is(NodeFlags::PFAIL) {
+            if index == self.peers.me || peer.is(NodeFlags::PFAIL) {
                 continue;
             }
             let ineligible = peer.is(NodeFlags::HANDSHAKE.with(NodeFlags::NO_ADDRESS));
@@ -98,12 +98,12 @@ impl Node {
                 fresh -= 1;
             }
         }
-        if self.suspects > 0 {
+        if self.cron.suspects > 0 {
             let suspected = self.peer_indices().into_iter().filter(|index| {
                 let peer = &self.peers[*index];
                 peer.is(NodeFlags::PFAIL) && !peer.is(NodeFlags::HANDSHAKE.with(NodeFlags::NO_ADDRESS))
             });
-            chosen.extend(suspected.take(self.suspects));
+            chosen.extend(suspected.take(self.cron.suspects));
         }
         chosen
     }
@@ -134,14 +134,14 @@ impl Node {
             let (peer, me) = (&node.peers[index], node.myself());
             peer.is_replica()
                 && peer.replica_of.is_some()
-                && (peer.replica_of == Some(node.me) || peer.replica_of == me.replica_of)
+                && (peer.replica_of == Some(node.peers.me) || peer.replica_of == me.replica_of)
         });
     }
 
     fn send_pongs(&mut self, wanted: impl Fn(&Self, PeerIndex) -> bool) {
         for index in self.peer_indices() {
             let peer = &self.peers[index];
-            if index == self.me || peer.is(NodeFlags::HANDSHAKE) || !wanted(self, index) {
+            if index == self.peers.me || peer.is(NodeFlags::HANDSHAKE) || !wanted(self, index) {
                 continue;
             }
             if let Some(link) = peer.link {
@@ -152,11 +152,13 @@ impl Node {
 
     /// Sends a message to the nodes of the same shard.
     pub(crate) fn send_to_shard(&mut self, body: &Body) {
-        let Some(master) = self.master_of(self.me) else { return };
+        let Some(master) = self.master_of(self.peers.me) else {
+            return;
+        };
         let mut shard = self.peers[master].replicas.clone();
         shard.push(master);
         for index in shard {
-            if index == self.me || self.peers[index].is(NodeFlags::HANDSHAKE) {
+            if index == self.peers.me || self.peers[index].is(NodeFlags::HANDSHAKE) {
                 continue;
             }
             if let Some(link) = self.peers[index].link {
@@ -177,7 +179,7 @@ impl Node {
 
     fn process_known_gossip(&mut self, sender: Option<PeerIndex>, index: PeerIndex, gossip: &Gossip) {
         let down = gossip.flags.any(DOWN);
-        if let Some(sender) = sender.filter(|sender| self.may_report(*sender) && index != self.me) {
+        if let Some(sender) = sender.filter(|sender| self.may_report(*sender) && index != self.peers.me) {
             match down {
                 true => {
                     self.add_report(index, sender);
@@ -191,14 +193,19 @@ impl Node {
             let peer = &mut self.peers[index];
             // Tolerate a sender whose clock is slightly ahead.
             if heard <= self.now.saturating_add(500) && heard > peer.pong_received {
-                peer.pong_received = heard;
+                peer.record_pong(heard);
             }
         }
         let peer = &self.peers[index];
         let ip = gossip.ip.text();
         let address_changed = !peer.ip.eq_ignore_ascii_case(&ip)
             || (peer.port, peer.other_port, peer.bus_port) != (gossip.port, gossip.other_port, gossip.bus_port);
-        if peer.is(DOWN) && !down && !gossip.flags.any(NodeFlags::NO_ADDRESS) && address_changed && index != self.me {
+        if peer.is(DOWN)
+            && !down
+            && !gossip.flags.any(NodeFlags::NO_ADDRESS)
+            && address_changed
+            && index != self.peers.me
+        {
             let ip = ip.into_owned();
             self.move_peer(index, ip, gossip.port, gossip.other_port, gossip.bus_port);
         }
@@ -214,11 +221,8 @@ impl Node {
         let Some(index) = self.add_peer(gossip.node, gossip.flags.without(sender_only)) else {
             return;
         };
-        let peer = &mut self.peers[index];
-        peer.ip = gossip.ip.text().into_owned();
-        peer.port = gossip.port;
-        peer.other_port = gossip.other_port;
-        peer.bus_port = gossip.bus_port;
+        let ip = gossip.ip.text().into_owned();
+        self.peers[index].set_address(ip, gossip.port, gossip.other_port, gossip.bus_port);
         self.trace(|node| Trace::NodeAdded {
             node: gossip.node,
             by: node.peers[sender].id,
@@ -231,10 +235,7 @@ impl Node {
             self.close_link(link);
         }
         let peer = &mut self.peers[index];
-        peer.ip = ip;
-        peer.port = port;
-        peer.other_port = other_port;
-        peer.bus_port = bus_port;
+        peer.set_address(ip, port, other_port, bus_port);
         peer.clear(NodeFlags::NO_ADDRESS);
         self.trace(|node| Trace::AddressChanged {
             node: node.peers[index].id,

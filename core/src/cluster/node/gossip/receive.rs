@@ -13,10 +13,10 @@ use crate::cluster::node::reports::trace::Trace;
 
 impl Node {
     pub(crate) fn process(&mut self, link: LinkId, message: &Message) {
-        self.received[message.body.kind() as usize] += 1;
+        self.links.count_received(message.body.kind());
         let sender = self.sender(link, &message.header);
         if let Some(index) = sender {
-            self.peers[index].data_received = self.now;
+            self.peers[index].record_data(self.now);
             if !self.peers[index].is(NodeFlags::HANDSHAKE) {
                 self.update_epochs(index, &message.header);
             }
@@ -36,7 +36,7 @@ impl Node {
 
     /// Identifies the sender: the link's peer if known, or else the node named in the header (`getNodeFromLinkAndMsg`).
     fn sender(&mut self, id: LinkId, header: &Header) -> Option<PeerIndex> {
-        let link = self.links.get(&id)?;
+        let link = self.links.open.get(&id)?;
         if let Some(index) = link.peer.filter(|index| !self.peers[*index].is(NodeFlags::HANDSHAKE)) {
             return Some(index);
         }
@@ -49,50 +49,31 @@ impl Node {
     }
 
     fn update_epochs(&mut self, sender: PeerIndex, header: &Header) {
-        self.current_epoch = self.current_epoch.max(header.current_epoch);
+        self.epochs.raise_to(header.current_epoch);
         let peer = &mut self.peers[sender];
-        peer.offset = header.offset;
+        peer.set_offset(header.offset);
         if self.config.profile == Profile::Valkey {
             let agrees = header.flags.any(NodeFlags::MY_PRIMARY_FAIL);
             // This flag may be the last thing that the election was waiting for.
-            self.todo.failover |= agrees && !peer.is(NodeFlags::MY_PRIMARY_FAIL);
+            if agrees && !peer.is(NodeFlags::MY_PRIMARY_FAIL) {
+                self.deferred.check_failover();
+            }
             peer.clear(NodeFlags::MY_PRIMARY_FAIL);
             peer.set(NodeFlags(header.flags.0 & NodeFlags::MY_PRIMARY_FAIL.0));
         }
         if header.config_epoch > peer.config_epoch {
-            peer.config_epoch = header.config_epoch;
-            self.todo.save = true;
-            self.todo.fsync = true;
+            peer.set_config_epoch(header.config_epoch);
+            self.deferred.save_durably();
             self.check_overtaken(sender, header);
         }
-        let is_waiting = self.manual.end != 0 && self.manual.offset.is_none();
-        let paused = header.message_flags.has(MessageFlags::PAUSED);
-        if is_waiting && paused && self.myself().is_replica() && self.myself().replica_of == Some(sender) {
-            self.manual.offset = Some(header.offset);
-            self.todo.manual_failover = true;
-            self.trace(|_| Trace::ManualFailoverOffset { offset: header.offset });
-        }
-    }
-
-    /// Abandons an election whose epoch another node has won. Valkey starts the next at once; Redis waits for the
-    /// timeout.
-    fn check_overtaken(&mut self, sender: PeerIndex, header: &Header) {
-        let claims = header.replica_of.is_none() && header.config_epoch >= self.election.epoch;
-        if self.config.profile == Profile::Valkey && self.election.sent && self.election.time != 0 && claims {
-            self.election.time = 0;
-            self.todo.failover = true;
-            self.trace(|node| Trace::ElectionOvertaken {
-                by: node.peers[sender].id,
-                epoch: header.config_epoch,
-            });
-        }
+        self.note_paused_master(sender, header);
     }
 
     fn handle_ping(&mut self, id: LinkId, sender: Option<PeerIndex>, header: &Header, ping: &Ping, kind: MessageKind) {
         if kind != MessageKind::Pong {
             self.answer_ping(id, sender, header, ping, kind);
         }
-        let Some(link) = self.links.get(&id) else { return };
+        let Some(link) = self.links.open.get(&id) else { return };
         let target = link.peer.filter(|_| !link.inbound);
         if let Some(target) = target
             && !self.check_sender_id(id, target, sender, header)
@@ -101,7 +82,7 @@ impl Node {
         }
         if let Some(index) = sender {
             let peer = &mut self.peers[index];
-            peer.flags = peer.flags.without(NodeFlags::NO_FAILOVER);
+            peer.clear(NodeFlags::NO_FAILOVER);
             peer.set(NodeFlags(header.flags.0 & NodeFlags::NO_FAILOVER.0));
             if kind == MessageKind::Ping && !peer.is(NodeFlags::HANDSHAKE) {
                 self.update_address(id, index, header);
@@ -122,11 +103,13 @@ impl Node {
             self.resolve_epoch_collision(index);
         }
         self.process_gossip(sender, &ping.gossip);
-        *self.peers[index].reads_extensions |= header.message_flags.has(MessageFlags::EXTENSIONS);
+        if header.message_flags.has(MessageFlags::EXTENSIONS) {
+            self.peers[index].mark_reads_extensions();
+        }
         for (id, seconds) in ping.extensions.iter().filter_map(Extension::as_forgotten) {
             self.handle_forgotten_node(&id, seconds);
         }
-        if index != self.me && self.lookup(&header.sender) == Some(index) {
+        if index != self.peers.me && self.lookup(&header.sender) == Some(index) {
             // A ping without a hostname clears the stored one.
             let hostname = ping
                 .extensions
@@ -134,31 +117,28 @@ impl Node {
                 .filter_map(|extension| extension.as_hostname())
                 .next_back();
             let hostname = hostname.filter(|name| is_hostname(name));
-            self.peers[index].hostname = hostname.map(|name| name.into_owned()).unwrap_or_default();
+            self.peers[index].set_hostname(hostname.map(|name| name.into_owned()).unwrap_or_default());
             self.update_labels(index, &ping.extensions);
         }
     }
 
     /// Answers a ping or a meet with a pong. A meet from an unknown sender also starts a handshake.
     fn answer_ping(&mut self, id: LinkId, sender: Option<PeerIndex>, header: &Header, ping: &Ping, kind: MessageKind) {
-        let Some(link) = self.links.get(&id) else { return };
+        let Some(link) = self.links.open.get(&id) else { return };
         let (own_ip, peer_ip) = (link.own_ip.clone(), link.peer_ip.clone());
         let meet = kind == MessageKind::Meet;
         // A meet was sent to this node's correct address. Use a ping's destination only if no address is known.
         let may_learn_ip = (meet || self.myself().ip.is_empty()) && self.config.announce_ip.is_empty();
         if may_learn_ip && !own_ip.is_empty() && own_ip != self.myself().ip {
-            self.peers[self.me].ip = own_ip;
-            self.todo.save = true;
+            self.peers.myself_mut().set_ip(own_ip);
+            self.deferred.save();
         }
         if meet && sender.is_none() {
             let id = self.random_id();
             if let Some(index) = self.add_peer(id, NodeFlags::HANDSHAKE) {
-                let peer = &mut self.peers[index];
-                peer.ip = announced(header, &peer_ip);
-                peer.port = header.port;
-                peer.other_port = header.other_port;
-                peer.bus_port = header.bus_port;
-                self.todo.save = true;
+                let ip = announced(header, &peer_ip);
+                self.peers[index].set_address(ip, header.port, header.other_port, header.bus_port);
+                self.deferred.save();
             }
             self.process_gossip(None, &ping.gossip);
         }
@@ -181,7 +161,7 @@ impl Node {
             let role = NodeFlags(header.flags.0 & NodeFlags::MASTER.with(NodeFlags::REPLICA).0);
             self.peers[target].clear(NodeFlags::HANDSHAKE);
             self.peers[target].set(role);
-            self.todo.save = true;
+            self.deferred.save();
             self.trace(|_| Trace::HandshakeCompleted { node: header.sender });
             return true;
         }
@@ -191,29 +171,26 @@ impl Node {
         // A different node has this address now.
         let peer = &mut self.peers[target];
         peer.set(NodeFlags::NO_ADDRESS);
-        peer.ip = String::new();
-        peer.port = 0;
-        peer.other_port = 0;
-        peer.bus_port = 0;
+        peer.set_address(String::new(), 0, 0, 0);
         self.close_link(id);
-        self.todo.save = true;
+        self.deferred.save();
         false
     }
 
     /// `nodeUpdateAddressIfNeeded`.
     fn update_address(&mut self, id: LinkId, index: PeerIndex, header: &Header) {
-        let Some(link) = self.links.get(&id).filter(|_| self.peers[index].link != Some(id)) else {
+        let Some(link) = self.links.open.get(&id).filter(|_| self.peers[index].link != Some(id)) else {
             return;
         };
         let ip = announced(header, &link.peer_ip);
         let peer = &self.peers[index];
         let same = (peer.port, peer.other_port, peer.bus_port) == (header.port, header.other_port, header.bus_port);
-        if ip.is_empty() || index == self.me || (same && peer.ip == ip) {
+        if ip.is_empty() || index == self.peers.me || (same && peer.ip == ip) {
             return;
         }
         self.move_peer(index, ip, header.port, header.other_port, header.bus_port);
-        self.todo.save = true;
-        self.todo.update_state = true;
+        self.deferred.save();
+        self.deferred.update_state();
         if self.myself().replica_of == Some(index) {
             self.replicate(index);
         }
@@ -221,9 +198,7 @@ impl Node {
 
     fn update_slots(&mut self, sender: PeerIndex, header: &Header) {
         let Some(master) = self.master_of(sender) else { return };
-        if self.peers[master].slots == header.slots {
-            // Share one allocation, so that the next comparison only compares pointers.
-            self.peers[master].slots.clone_from(&header.slots);
+        if self.peers[master].confirm_slots(&header.slots) {
             return;
         }
         if self.peers[sender].is_master() {
@@ -259,9 +234,8 @@ impl Node {
                     return;
                 }
                 self.set_as_master(index);
-                self.peers[index].config_epoch = *config_epoch;
-                self.todo.save = true;
-                self.todo.fsync = true;
+                self.peers[index].set_config_epoch(*config_epoch);
+                self.deferred.save_durably();
                 self.apply_claim(index, *config_epoch, slots);
             }
             Body::Module { module, kind, payload } => self.push(Output::ModuleMessage {

@@ -17,11 +17,20 @@ use crate::cluster::node::reports::error::Error;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(crate) struct Labels {
-    pub(crate) shard: Option<NodeId>,
+    shard: Option<NodeId>,
     human_name: String,
 }
 
 impl Labels {
+    pub(crate) fn has_shard(&self) -> bool {
+        self.shard.is_some()
+    }
+
+    /// Sets the shard ID. Returns whether it has changed.
+    pub(crate) fn set_shard(&mut self, shard: NodeId) -> bool {
+        self.shard.replace(shard) != Some(shard)
+    }
+
     /// Loads a `name=value` field of `nodes.conf`. Fields about client addresses are left to the driver.
     pub(crate) fn load(&mut self, field: &str) -> Result<(), String> {
         match field.split_once('=') {
@@ -57,7 +66,7 @@ impl Node {
             return Err(Error::Config(rule.into()));
         }
         self.begin(now);
-        self.set_peer_human_name(self.me, name);
+        self.set_peer_human_name(self.peers.me, name);
         self.finish();
         Ok(())
     }
@@ -76,8 +85,8 @@ impl Node {
 
     /// Returns this node's shard ID and stores it, so that it stays the same if the node replaces its master.
     pub(crate) fn own_shard(&mut self) -> NodeId {
-        let shard = self.shard_of(self.me);
-        self.set_shard(self.me, shard);
+        let shard = self.shard_of(self.peers.me);
+        self.set_shard(self.peers.me, shard);
         shard
     }
 
@@ -91,7 +100,7 @@ impl Node {
     }
 
     pub(crate) fn add_label_extensions(&self, into: &mut Vec<Extension>) {
-        let Labels { shard, human_name } = self.labels_of(self.me);
+        let Labels { shard, human_name } = self.labels_of(self.peers.me);
         if !human_name.is_empty() {
             into.push(Extension::human_name(&human_name));
         }
@@ -109,13 +118,15 @@ impl Node {
 
     fn set_peer_human_name(&mut self, index: PeerIndex, name: &str) {
         if self.peers[index].labels.human_name != name {
-            self.peers[index].labels.human_name = name.into();
-            self.todo.save = true;
+            self.peers[index].labels_mut().human_name = name.into();
+            self.deferred.save();
         }
     }
 
     fn set_shard(&mut self, index: PeerIndex, shard: NodeId) {
-        self.todo.save |= self.peers[index].labels.shard.replace(shard) != Some(shard);
+        if self.peers[index].labels_mut().set_shard(shard) {
+            self.deferred.save();
+        }
     }
 }
 

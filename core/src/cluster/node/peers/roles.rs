@@ -2,9 +2,36 @@
 
 use super::table::PeerIndex;
 use crate::cluster::bus::{Header, NodeFlags};
-use crate::cluster::node::machine::{Node, ReplicationLink};
+use crate::cluster::node::machine::{Millis, Node, ReplicationLink};
 use crate::cluster::node::reports::output::Output;
 use crate::cluster::node::reports::trace::Trace;
+use crate::parts::part;
+
+part! {
+    /// This node's replication, as the driver reports it.
+    #[derive(Clone, Debug, PartialEq, Eq)]
+    struct Replication(ReplicationFields) {
+        offset: u64,
+        link: ReplicationLink,
+        /// Whether the driver was asked to replicate a master.
+        is_started: bool,
+    }
+}
+
+impl Replication {
+    pub(crate) fn new(now: Millis) -> Self {
+        Self(ReplicationFields {
+            offset: 0,
+            link: ReplicationLink::Down { since: now },
+            is_started: false,
+        })
+    }
+
+    pub(crate) fn report(&mut self, offset: u64, link: ReplicationLink) {
+        self.edit().offset = offset;
+        self.edit().link = link;
+    }
+}
 
 impl Node {
     /// Records that a node is now a master (`clusterSetNodeAsMaster`).
@@ -12,16 +39,13 @@ impl Node {
         if self.peers[index].is_master() {
             return;
         }
-        if let Some(master) = self.peers[index].replica_of.take() {
-            self.remove_replica(master, index);
-            if index != self.me {
-                self.peers[index].set(NodeFlags::MIGRATE_TO);
-            }
+        if self.peers.set_master(index, None).is_some() && index != self.peers.me {
+            self.peers[index].set(NodeFlags::MIGRATE_TO);
         }
         self.peers[index].clear(NodeFlags::REPLICA);
         self.peers[index].set(NodeFlags::MASTER);
-        self.todo.save = true;
-        self.todo.update_state = true;
+        self.deferred.save();
+        self.deferred.update_state();
     }
 
     /// Updates the sender's role and master from a message header.
@@ -34,35 +58,29 @@ impl Node {
             self.drop_slots_of(sender);
             self.peers[sender].clear(NodeFlags::MASTER.with(NodeFlags::MIGRATE_TO));
             self.peers[sender].set(NodeFlags::REPLICA);
-            self.todo.save = true;
-            self.todo.update_state = true;
+            self.deferred.save();
+            self.deferred.update_state();
         }
         if let Some(master) = master.filter(|master| self.peers[sender].replica_of != Some(*master)) {
-            if let Some(old) = self.peers[sender].replica_of {
-                self.remove_replica(old, sender);
-            }
-            self.add_replica(master, sender);
-            self.peers[sender].replica_of = Some(master);
-            self.todo.save = true;
+            self.peers.set_master(sender, Some(master));
+            self.deferred.save();
         }
     }
 
     /// Makes this node a replica of the given peer (`clusterSetMaster`).
     pub(crate) fn set_master(&mut self, index: PeerIndex) {
-        if index == self.me {
+        if index == self.peers.me {
             return;
         }
         if self.myself().is_master() {
-            self.peers[self.me].clear(NodeFlags::MASTER.with(NodeFlags::MIGRATE_TO));
-            self.peers[self.me].set(NodeFlags::REPLICA);
-            self.migrating.clear();
-            self.importing.clear();
-        } else if let Some(old) = self.myself().replica_of {
-            self.remove_replica(old, self.me);
+            self.peers
+                .myself_mut()
+                .clear(NodeFlags::MASTER.with(NodeFlags::MIGRATE_TO));
+            self.peers.myself_mut().set(NodeFlags::REPLICA);
+            self.open_slots.clear();
         }
-        self.peers[self.me].replica_of = Some(index);
-        self.add_replica(index, self.me);
-        if self.myself().labels.shard.is_some() {
+        self.peers.set_master(self.peers.me, Some(index));
+        if self.myself().labels.has_shard() {
             self.own_shard();
         }
         self.replicate(index);
@@ -84,8 +102,8 @@ impl Node {
 
     /// Asks the driver to replicate the given master.
     pub(crate) fn replicate(&mut self, index: PeerIndex) {
-        self.replicating = true;
-        self.replication = ReplicationLink::Down { since: self.now };
+        self.replication.edit().is_started = true;
+        self.replication.edit().link = ReplicationLink::Down { since: self.now };
         let peer = &self.peers[index];
         self.push(Output::BecomeReplicaOf {
             node: peer.id,
@@ -94,15 +112,20 @@ impl Node {
         });
     }
 
+    /// Makes this node a master, and tells the driver.
+    pub(crate) fn stop_replicating(&mut self) {
+        self.set_as_master(self.peers.me);
+        self.replication.edit().is_started = false;
+        self.push(Output::BecomePrimary);
+    }
+
     /// Promotes this replica, takes over its master's slots and broadcasts that (`clusterFailoverReplaceYourMaster`).
     pub(crate) fn replace_master(&mut self) {
         let Some(old) = self.myself().replica_of.filter(|_| self.myself().is_replica()) else {
             return;
         };
-        self.set_as_master(self.me);
-        self.replicating = false;
-        self.push(Output::BecomePrimary);
-        self.move_all_slots(old, self.me);
+        self.stop_replicating();
+        self.move_all_slots(old, self.peers.me);
         self.update_state();
         self.save_and_update_state();
         self.broadcast_pong();

@@ -3,12 +3,44 @@
 use crate::cluster::node::machine::Node;
 use crate::cluster::node::peers::table::PeerIndex;
 use crate::cluster::node::reports::trace::Trace;
+use crate::parts::part;
+
+part! {
+    /// Both are persisted, and decrease only in a hard reset.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    struct Epochs(EpochsFields) {
+        current: u64,
+        /// The epoch of this node's last vote. It votes at most once in each.
+        last_vote: u64,
+    }
+}
+
+impl Epochs {
+    /// Adopts `epoch` as the current one if it is higher.
+    pub(crate) fn raise_to(&mut self, epoch: u64) {
+        self.edit().current = self.current.max(epoch);
+    }
+
+    /// Starts a new epoch, and returns it.
+    pub(crate) fn advance(&mut self) -> u64 {
+        self.raise_to(self.current.saturating_add(1));
+        self.current
+    }
+
+    pub(crate) fn record_vote(&mut self, epoch: u64) {
+        self.edit().last_vote = epoch;
+    }
+}
 
 impl Node {
     /// Returns the highest known epoch (`clusterGetMaxEpoch`).
     pub(crate) fn max_epoch(&self) -> u64 {
-        let epochs = self.order.iter().map(|(_, index)| self.peers[*index].config_epoch);
-        epochs.max().unwrap_or(0).max(self.current_epoch)
+        let epochs = self
+            .peers
+            .by_id
+            .iter()
+            .map(|(_, index)| self.peers[*index].config_epoch);
+        epochs.max().unwrap_or(0).max(self.epochs.current)
     }
 
     /// Takes a new config epoch without a vote (`clusterBumpConfigEpochWithoutConsensus`). Returns whether that was
@@ -34,11 +66,9 @@ impl Node {
     }
 
     fn take_next_epoch(&mut self, collided: Option<PeerIndex>) {
-        self.current_epoch = self.current_epoch.saturating_add(1);
-        let epoch = self.current_epoch;
-        self.peers[self.me].config_epoch = epoch;
-        self.todo.save = true;
-        self.todo.fsync = true;
+        let epoch = self.epochs.advance();
+        self.peers.myself_mut().set_config_epoch(epoch);
+        self.deferred.save_durably();
         self.trace(|node| Trace::ConfigEpochChanged {
             epoch,
             collided_with: collided.map(|index| node.peers[index].id),

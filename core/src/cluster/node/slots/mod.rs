@@ -2,4 +2,5 @@
 
 pub(crate) mod cluster_state;
 pub(crate) mod epochs;
+pub(crate) mod open_slots;
 pub(crate) mod ownership;

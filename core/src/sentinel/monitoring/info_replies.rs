@@ -1,33 +1,31 @@
-//! Processing of INFO replies: new replicas, restarts, role changes, and fixing misconfigured replicas.
+//! Processing of INFO replies: new replicas, restarts, role changes, and the progress of a failover.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
 use alloc::string::String;
 
 use super::info::Info;
-use super::instance::{FailoverState, Flags, InstanceKind, Role};
-use crate::sentinel::machine::{Millis, NEVER, Sentinel};
+use super::instance::{Flags, InstanceKind, Role};
+use crate::sentinel::failover::state::FailoverState;
+use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::reports::events::EventKind;
-use crate::sentinel::reports::trace::{RepairDelay, Trace};
 
 impl Sentinel {
     /// Processes an INFO reply (`sentinelRefreshInstanceInfo`).
     pub(crate) fn refresh_info(&mut self, index: usize, text: &[u8], now: Millis) {
-        self.instances[index].info = Some(text.into());
+        self.instances[index].record_info(text, now);
         let text = String::from_utf8_lossy(text);
         let info = Info::parse(&text);
         self.note_run_id(index, &info, now);
         if self.instances[index].kind == InstanceKind::Master {
             self.note_replicas(index, &info, now);
         }
-        self.note_replication(index, &info, now);
+        self.instances[index].record_replication(&info, now);
         self.note_failover_state(index, &info);
-        let instance = &mut self.instances[index];
-        instance.info_refresh = now;
-        self.due[index] = NEVER;
+        self.schedule.wake(index);
         let role = info.role.unwrap_or(Role::Unknown);
         self.note_role(index, role, now);
-        if self.tilt || self.instances[index].kind != InstanceKind::Replica {
+        if self.tilt.is_on || self.instances[index].kind != InstanceKind::Replica {
             // A master that reports the replica role is eventually marked down. No other action is taken.
             return;
         }
@@ -52,10 +50,9 @@ impl Sentinel {
         let instance = &mut self.instances[index];
         let period = self.groups[instance.group].config.master_reboot_down_after;
         if rebooted && instance.kind == InstanceKind::Master && period != 0 {
-            instance.flags |= Flags::MASTER_REBOOT;
-            instance.reboot_since = now;
+            instance.mark_rebooted(now);
         }
-        run_id.clone_into(&mut instance.run_id);
+        instance.set_run_id(run_id);
     }
 
     fn note_replicas(&mut self, index: usize, info: &Info<'_>, now: Millis) {
@@ -91,43 +88,12 @@ impl Sentinel {
         }
     }
 
-    fn note_replication(&mut self, index: usize, info: &Info<'_>, now: Millis) {
-        let replica = &mut self.instances[index].replica;
-        replica.link_down_time = info.link_down_seconds.saturating_mul(1_000);
-        if let Some(host) = info.master_host
-            && !replica
-                .master_host
-                .as_deref()
-                .is_some_and(|known| known.eq_ignore_ascii_case(host))
-        {
-            replica.master_host = Some(host.to_owned());
-            replica.conf_change_time = now;
-        }
-        if let Some(port) = info.master_port {
-            let port = u16::try_from(port).unwrap_or(0);
-            if replica.master_port != port {
-                replica.master_port = port;
-                replica.conf_change_time = now;
-            }
-        }
-        replica.link_up = info.link_up.unwrap_or(replica.link_up);
-        replica.offset = info.offset.unwrap_or(replica.offset);
-        replica.announced = info.announced.unwrap_or(replica.announced);
-        if let Some(priority) = info.priority {
-            replica.priority = u32::try_from(priority).unwrap_or(0);
-        }
-    }
-
     fn note_role(&mut self, index: usize, role: Role, now: Millis) {
         let instance = &mut self.instances[index];
         if instance.role_reported == role {
             return;
         }
-        instance.role_reported = role;
-        instance.role_reported_time = now;
-        if role == Role::Replica {
-            instance.replica.conf_change_time = now;
-        }
+        instance.record_role(role, now);
         let matches_kind = matches!(
             (instance.kind, role),
             (InstanceKind::Master, Role::Master) | (InstanceKind::Replica, Role::Replica)
@@ -149,7 +115,7 @@ impl Sentinel {
         let master = &self.instances[self.groups[group].master];
         if instance.is(Flags::PROMOTED)
             && master.is(Flags::FAILOVER_IN_PROGRESS)
-            && self.groups[group].failover_state == FailoverState::WaitPromotion
+            && self.groups[group].failover.state == FailoverState::WaitPromotion
         {
             return self.promotion_seen(group, index, now);
         }
@@ -184,6 +150,7 @@ impl Sentinel {
     fn note_reconf(&mut self, index: usize) {
         let instance = &self.instances[index];
         let promoted = self.groups[instance.group]
+            .failover
             .promoted
             .map(|promoted| &self.instances[promoted].address);
         let follows = promoted.is_some_and(|promoted| {
@@ -191,56 +158,17 @@ impl Sentinel {
             promoted.port == instance.replica.master_port && host.is_some_and(|host| self.same_host(promoted, host))
         });
         if instance.is(Flags::RECONF_SENT) && follows {
-            let flags = &mut self.instances[index].flags;
-            flags.clear(Flags::RECONF_SENT);
-            *flags |= Flags::RECONF_INPROG;
+            self.instances[index].clear(Flags::RECONF_SENT);
+            self.instances[index].set(Flags::RECONF_INPROG);
             let description = self.describe(index);
             self.event(EventKind::SlaveReconfInprog, Some(index), description);
         }
         let instance = &self.instances[index];
         if instance.is(Flags::RECONF_INPROG) && instance.replica.link_up {
-            let flags = &mut self.instances[index].flags;
-            flags.clear(Flags::RECONF_INPROG);
-            *flags |= Flags::RECONF_DONE;
+            self.instances[index].clear(Flags::RECONF_INPROG);
+            self.instances[index].set(Flags::RECONF_DONE);
             let description = self.describe(index);
             self.event(EventKind::SlaveReconfDone, Some(index), description);
         }
-    }
-
-    /// Makes the instance a replica of the master, if the master looks sane and the instance has been up and
-    /// misconfigured for longer than `wait`.
-    fn repair(&mut self, index: usize, kind: EventKind, wait: Millis, since: Millis, now: Millis) {
-        let instance = &self.instances[index];
-        if self.is_same_server(index, self.groups[instance.group].master) {
-            return;
-        }
-        let master = &self.instances[self.groups[instance.group].master];
-        let delay = if !self.looks_sane(self.groups[instance.group].master, now) {
-            RepairDelay::MasterNotSane
-        } else if !instance.no_down_for(wait, now) {
-            RepairDelay::WasDown
-        } else if now.saturating_sub(since) <= wait {
-            RepairDelay::TooEarly
-        } else if self.links[instance.link].command.is_none() {
-            RepairDelay::Disconnected
-        } else {
-            let target = (self.announced(&master.address).into(), master.address.port);
-            self.send_slaveof(index, Some(target));
-            let description = self.describe(index);
-            self.event(kind, Some(index), description);
-            return;
-        };
-        self.trace(|sentinel| Trace::RepairHeldBack {
-            instance: sentinel.instances[index].name.clone(),
-            reason: delay,
-        });
-    }
-
-    /// Returns whether the master is up, reports the master role and has a recent INFO (`sentinelMasterLooksSane`).
-    fn looks_sane(&self, index: usize, now: Millis) -> bool {
-        let master = &self.instances[index];
-        master.role_reported == Role::Master
-            && !master.is(Flags::S_DOWN | Flags::O_DOWN)
-            && now.saturating_sub(master.info_refresh) < self.config.timing.info.saturating_mul(2)
     }
 }
