@@ -5,6 +5,27 @@
 //! (Ongaro, 2014) and etcd-io/raft. Where a rule is easy to get wrong, the code cites its number in
 //! `docs/reference/raft-rules.md`.
 //!
+//! # States
+//!
+//! Time is divided into numbered terms, each with at most one leader. A node has one [`Role`] at a time.
+//!
+//! | From | To | When |
+//! |---|---|---|
+//! | Follower or candidate | Pre-candidate | Its election timeout passes, with [`Config::pre_vote`]. The term stays. |
+//! | Follower or candidate | Candidate | That timeout passes without pre-votes, or the leader hands over to it. |
+//! | Pre-candidate | Candidate | A quorum would vote for it. Each candidacy starts a new term. |
+//! | Candidate | Leader | A quorum has voted for it. |
+//! | Pre-candidate or candidate | Follower | A quorum refuses it, or it hears from the leader of its term. |
+//! | Leader | Follower | It is removed, its disk hangs, or [`Config::check_quorum`] finds no active quorum. |
+//! | Any | Follower | It learns of a higher term, other than from a pre-vote. |
+//!
+//! An entry is appended by the leader, becomes durable on each member, is committed once a quorum has it durably, and
+//! is then applied. Until it is committed, a later leader may replace it.
+//!
+//! The leader keeps a [`ProgressState`] for each member. It probes until it finds the last entry that they share, and
+//! then replicates without waiting for each answer. A rejection returns it to probing. If the member needs entries that
+//! were compacted, the leader sends a snapshot, and probes again after that.
+//!
 //! # Contract
 //!
 //! A [`Node`] is a plain value. Time is passed in as ticks and randomness as a seed. For storage, the node requests a

@@ -5,6 +5,29 @@
 //!
 //! [`check_quorum`] has the arithmetic of a failover alone.
 //!
+//! # States
+//!
+//! A sentinel pings each instance that it knows. One that gives no valid reply for `down-after` is subjectively down,
+//! until it replies again. A master is objectively down while it is subjectively down for a quorum of sentinels,
+//! including this one. Then this sentinel tries a failover, which passes through each [`FailoverState`] in order.
+//!
+//! | State | It moves on when | It aborts when |
+//! |---|---|---|
+//! | `None` | The master is objectively down and no attempt or vote is recent, or on `SENTINEL FAILOVER` | |
+//! | `WaitStart` | A majority and a quorum have voted for this sentinel, or the failover is forced | The election times out |
+//! | `SelectSlave` | It has chosen the best replica | None is eligible |
+//! | `SendSlaveofNoone` | It has sent the promotion | The replica stays disconnected for the failover timeout |
+//! | `WaitPromotion` | The replica reports the master role | The failover timeout passes |
+//! | `ReconfSlaves` | The reachable replicas follow the new master, or the failover timeout passes | |
+//! | `UpdateConfig` | It has switched the master's address, which leads back to `None` | |
+//!
+//! Each attempt has a new epoch, and a sentinel votes once for each master and epoch. From `ReconfSlaves` on, the
+//! leader's hellos announce the new master with that epoch. Any sentinel adopts a configuration with a higher epoch
+//! than its own, which also ends its own failover.
+//!
+//! After a clock jump or a stall, a sentinel is in TILT mode for a while. It keeps monitoring, and takes none of these
+//! steps.
+//!
 //! # Contract
 //!
 //! A [`Sentinel`] is a plain value that does no I/O. Inputs carry the current time in milliseconds. If the clock goes

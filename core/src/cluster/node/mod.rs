@@ -4,6 +4,26 @@
 //! slots of `cluster.c`. It exchanges [`bus`](super::bus) messages with real servers. Where Redis 7.0.15 and Valkey
 //! differ, [`Profile`] selects the behaviour. The code cites the server function that each rule comes from.
 //!
+//! # States
+//!
+//! A node keeps its own view of each peer. A peer that was met is in a handshake until its first pong gives its ID.
+//!
+//! | From | To | When |
+//! |---|---|---|
+//! | Reachable | PFAIL | A ping has had no answer, and nothing else has come, for the node timeout. |
+//! | PFAIL | Reachable | A pong arrives. |
+//! | PFAIL | FAIL | A majority of the masters with slots report it. The node then broadcasts `FAIL`. |
+//! | Any | FAIL | Such a broadcast arrives. |
+//! | FAIL | Reachable | A pong arrives. A master with slots must also have failed two node timeouts ago. |
+//!
+//! A replica whose master is FAIL waits for a delay that grows with its rank, and then asks for votes in a new epoch.
+//! Each master with slots votes once in an epoch. With a majority, the replica becomes a master and claims the slots
+//! with that epoch; otherwise it tries again later. A slot belongs to the claim with the highest epoch, and a master
+//! that loses its last slot becomes a replica of the winner.
+//!
+//! The [`ClusterState`] is `Fail` while this node cannot reach a majority of the masters, or, with
+//! [`Config::require_full_coverage`], while a slot has no working owner.
+//!
 //! # Contract
 //!
 //! A [`Node`] is a plain value. Each input takes the time in milliseconds of Unix time (gossip carries it in seconds),

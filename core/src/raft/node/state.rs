@@ -13,11 +13,11 @@ use crate::raft::message::{Entry, HardState, Message, MessageKind, NONE, NodeId}
 use crate::raft::random::Random;
 use crate::raft::reads::lease::Lease;
 use crate::raft::reads::read_index::{ReadState, Reads};
-use crate::raft::replication::log::{Conflict, EntryId, Log, payload_sizes};
+use crate::raft::replication::log::{Conflict, EntryId, Log};
 use crate::raft::replication::progress::Window;
 use crate::raft::snapshots::install::SnapshotTimer;
 use crate::raft::snapshots::superseded_entries::Overtaken;
-use crate::raft::trace::{Dropped, Trace, Tracer};
+use crate::raft::trace::{Trace, Tracer};
 
 /// A leader's wait for its disk (rule 45), or a follower's for a snapshot that it has requested (rule 43). It has its
 /// default value while neither waits.
@@ -59,14 +59,19 @@ pub struct SoftState {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Raft {
     pub(crate) config: Config,
+    /// Never decreases. It is durable before any vote or acknowledgement of this term is sent.
     pub(crate) term: u64,
+    /// The candidate that has this node's vote in `term`, or `NONE`. Once set, it changes only with the term.
     pub(crate) vote: NodeId,
+    /// The leader of `term`, or `NONE`. It is this node exactly while `role` is `Leader`.
     pub(crate) lead: NodeId,
     pub(crate) role: Role,
     pub(crate) log: Log,
+    /// The configuration of the last applied change, not of the last appended one.
     pub(crate) members: Members,
     /// The votes of this election, by voter. Only a voter's first response counts.
     pub(crate) votes: Vec<(NodeId, bool)>,
+    /// Whether `members` has this node as a learner.
     pub(crate) is_learner: bool,
     /// Messages that may be sent immediately.
     pub(crate) messages: Vec<Message>,
@@ -82,7 +87,9 @@ pub(crate) struct Raft {
     pub(crate) uncommitted_size: u64,
     /// The ticks since the last message from the leader or, on a leader, since the last quorum check.
     pub(crate) election_elapsed: u64,
+    /// On a leader, the ticks since its last heartbeat.
     pub(crate) heartbeat_elapsed: u64,
+    /// Drawn at each change of role or term: at least `Config::election_tick`, and less than twice that.
     pub(crate) election_timeout: u64,
     pub(crate) random: Random,
     /// Not 0 from a call of `request_snapshot` until a snapshot arrives.
@@ -262,12 +269,6 @@ impl Raft {
         self.drop_reads();
     }
 
-    /// Draws a new random election timeout, so that split votes are rare (§5.2).
-    fn draw_election_timeout(&mut self) {
-        let min_ticks = self.config.election_tick;
-        self.election_timeout = min_ticks + self.random.below(min_ticks);
-    }
-
     pub(crate) fn become_follower(&mut self, term: u64, lead: NodeId) {
         self.reset(term);
         self.lead = lead;
@@ -339,22 +340,6 @@ impl Raft {
             return true;
         }
         self.send(MessageKind::AppResp, self.id()).index = index;
-        true
-    }
-
-    /// Rule 34: an empty proposal is never dropped, and an oversized one is accepted if nothing else is uncommitted.
-    fn reserve_uncommitted(&mut self, entries: &[Entry]) -> bool {
-        let size = payload_sizes(entries);
-        let limit = self.config.max_uncommitted_size;
-        if limit != 0 && self.uncommitted_size > 0 && size > 0 && self.uncommitted_size.saturating_add(size) > limit {
-            let term = self.term;
-            self.tracer.emit(|| Trace::ProposalDropped {
-                term,
-                reason: Dropped::UncommittedLimit,
-            });
-            return false;
-        }
-        self.uncommitted_size = self.uncommitted_size.saturating_add(size);
         true
     }
 
@@ -431,82 +416,6 @@ impl Raft {
 
     pub(crate) fn last(&self) -> EntryId {
         self.log.last()
-    }
-
-    /// Advances the logical clock by one tick.
-    pub(crate) fn tick(&mut self) -> Result<(), Error> {
-        self.election_elapsed += 1;
-        self.tick_lease();
-        if self.role == Role::Leader {
-            return self.tick_leader();
-        }
-        self.tick_snapshot_request();
-        if self.is_promotable() && self.election_elapsed >= self.election_timeout && !self.awaits_own_vote() {
-            self.election_elapsed = 0;
-            self.hup()
-        } else {
-            Ok(())
-        }
-    }
-
-    fn tick_leader(&mut self) -> Result<(), Error> {
-        if self.tick_disk() {
-            self.give_way();
-            return Ok(());
-        }
-        self.heartbeat_elapsed += 1;
-        self.tick_snapshot_timers();
-        if self.election_elapsed >= self.config.election_tick {
-            self.election_elapsed = 0;
-            if self.config.check_quorum {
-                self.check_quorum();
-            }
-            // Rule 27: a removed leader takes no proposals, and its heartbeats would prevent an election.
-            if self.role == Role::Leader && self.members.get(self.id()).is_none() {
-                self.become_follower(self.term, NONE);
-            }
-            // Rule 32: abort a leadership transfer that takes longer than an election timeout.
-            if self.role == Role::Leader {
-                self.transferee = NONE;
-            }
-        }
-        // Rule 25: the proposal may have been refused during a transfer, and an idle group applies nothing more.
-        if self.transferee == NONE {
-            self.maybe_leave_joint(self.log.applied);
-        }
-        if self.role == Role::Leader && self.heartbeat_elapsed >= self.config.heartbeat_tick {
-            self.heartbeat_elapsed = 0;
-            self.broadcast_heartbeat();
-        }
-        Ok(())
-    }
-
-    /// Rule 33: a leader steps down, in the same term, if no quorum was active since the last check.
-    pub(crate) fn check_quorum(&mut self) {
-        let id = self.id();
-        let active = |member| {
-            member == id
-                || self
-                    .members
-                    .get(member)
-                    .is_some_and(|progress| progress.recent_active && !progress.is_learner)
-        };
-        if self.members.config.vote_result(|member| Some(active(member)))
-            != crate::raft::membership::quorum::VoteResult::Won
-        {
-            self.tracer.emit(|| Trace::QuorumLost);
-            self.become_follower(self.term, NONE);
-        }
-        self.forget_activity();
-    }
-
-    pub(crate) fn forget_activity(&mut self) {
-        let id = self.id();
-        for (member, progress) in self.members.iter_mut() {
-            if member != id {
-                progress.recent_active = false;
-            }
-        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Log replication: appends, acknowledgements and commitment (§5.3 and §5.4.2 of the paper).
+//! AppendEntries: sending entries, their acknowledgements and rejections, and a follower's side (§5.3 of the paper).
 
 use alloc::vec::Vec;
 
@@ -6,11 +6,9 @@ use super::log::{Conflict, EntryId, encoded_sizes, payload_sizes, within_size};
 use super::progress::ProgressState;
 use crate::raft::broken_rules::BrokenRule;
 use crate::raft::error::Error;
-use crate::raft::membership::quorum::Acked;
-use crate::raft::message::{ConfChangeV2, Entry, EntryKind, Message, MessageKind, NONE, NodeId};
+use crate::raft::message::{Entry, Message, MessageKind, NodeId};
 use crate::raft::node::state::{Raft, Role};
-use crate::raft::trace::{ConfChangeRefusal, Dropped, Trace};
-use crate::raft::wire;
+use crate::raft::trace::Trace;
 
 /// The most bytes of entries that a repeated probe carries. So few cost less than the round trip that they may save.
 const REPEATED_PROBE_SIZE: u64 = 256;
@@ -110,7 +108,7 @@ impl Raft {
     }
 
     /// Rule 17: repeats the unanswered probe after `index`. The first may only be slow, so large entries are left out.
-    fn repeat_probe(&mut self, to: NodeId, index: u64) {
+    pub(crate) fn repeat_probe(&mut self, to: NodeId, index: u64) {
         match self.log.term(index) {
             Some(term) => {
                 let entries = self
@@ -132,195 +130,6 @@ impl Raft {
         if let Some(progress) = self.members.get_mut(to) {
             progress.flow_paused = is_paused;
         }
-    }
-
-    /// Sends heartbeats (§5.2). Each one's commit index is capped at the member's match index.
-    pub(crate) fn broadcast_heartbeat(&mut self) {
-        let context = self.heartbeat_context();
-        self.for_each_peer(|raft, peer| {
-            let commit = raft.members.matched(peer).min(raft.log.committed);
-            let sent = raft.send(MessageKind::Heartbeat, peer);
-            sent.commit = commit;
-            sent.context = context.clone();
-            if let Some(progress) = raft.members.get_mut(peer) {
-                progress.sent_commit = commit;
-            }
-        });
-    }
-
-    /// Commits what a quorum has, and tells the members and the waiting reads. Returns whether the index advanced.
-    fn advance_commit(&mut self) -> bool {
-        let has_advanced = self.maybe_commit();
-        if has_advanced {
-            self.release_postponed_reads();
-            self.broadcast_append();
-        }
-        has_advanced
-    }
-
-    /// Commits the highest index that a quorum has, if it is of this term (rule 1; §5.4.2). Returns whether the commit
-    /// index advanced.
-    pub(crate) fn maybe_commit(&mut self) -> bool {
-        let members = &self.members;
-        let index = if self.config.group_commit {
-            let acked = |id| {
-                let progress = members.get(id);
-                progress.map_or(Acked::default(), |progress| Acked {
-                    index: progress.matched,
-                    group: progress.commit_group,
-                })
-            };
-            members.config.group_committed(acked).0
-        } else {
-            members.config.committed(|id| members.matched(id))
-        };
-        let index = match self.rules.broken(BrokenRule::CommitOnHalf) {
-            true => self.matched_by_half(),
-            false => index,
-        };
-        let term = match self.rules.broken(BrokenRule::CommitOldTerm) {
-            true => self.log.term(index).unwrap_or(0),
-            false => self.term,
-        };
-        self.log.maybe_commit(EntryId { term, index })
-    }
-
-    /// Returns the highest index that half of the incoming voters have, rounded down. That is not a quorum (see
-    /// [`BrokenRule::CommitOnHalf`]).
-    fn matched_by_half(&self) -> u64 {
-        let voters = self.members.config.incoming.as_slice();
-        let mut matched: Vec<u64> = voters.iter().map(|&id| self.members.matched(id)).collect();
-        matched.sort_unstable();
-        matched.reverse();
-        let half = (matched.len() / 2).max(1);
-        matched.get(half - 1).copied().unwrap_or(0)
-    }
-
-    /// Assigns members to commit groups, which may advance the commit index (raft-rs).
-    pub(crate) fn assign_commit_groups(&mut self, groups: &[(NodeId, u64)]) {
-        for &(id, group) in groups {
-            if let Some(progress) = self.members.get_mut(id) {
-                progress.commit_group = group;
-            }
-        }
-        if self.role == Role::Leader && self.config.group_commit {
-            self.advance_commit();
-        }
-    }
-
-    /// Appends proposals to the leader's log.
-    pub(crate) fn propose_as_leader(&mut self, mut entries: Vec<Entry>) -> Result<(), Error> {
-        if entries.is_empty() {
-            return Err(Error::ProposalDropped(Dropped::Empty));
-        }
-        // Rule 27: a removed leader accepts no new proposals.
-        if self.members.get(self.id()).is_none() {
-            return Err(self.dropped(Dropped::Removed));
-        }
-        if self.transferee != NONE {
-            return Err(self.dropped(Dropped::Transferring { to: self.transferee }));
-        }
-        let pending = self.pending_conf_index;
-        let mut index = self.log.last_index();
-        for entry in &mut entries {
-            index += 1;
-            if entry.is_conf_change() {
-                self.check_conf_change(entry, index)?;
-            }
-        }
-        if !self.append_entries(entries) {
-            self.pending_conf_index = pending;
-            return Err(Error::ProposalDropped(Dropped::UncommittedLimit));
-        }
-        self.broadcast_append();
-        Ok(())
-    }
-
-    pub(crate) fn dropped(&mut self, reason: Dropped) -> Error {
-        let term = self.term;
-        self.tracer.emit(|| Trace::ProposalDropped { term, reason });
-        Error::ProposalDropped(reason)
-    }
-
-    /// Rule 24: one membership change at a time. A refused change is replaced by an empty entry.
-    fn check_conf_change(&mut self, entry: &mut Entry, index: u64) -> Result<(), Error> {
-        let Ok(change) = wire::decode_change(entry) else {
-            return Err(Error::InvalidMessage(
-                MessageKind::Prop,
-                "a membership change cannot be decoded",
-            ));
-        };
-        match self.conf_change_refusal(&change, self.pending_conf_index) {
-            Some(reason) => {
-                let config = &self.members.config;
-                let kind = entry.content().0;
-                self.tracer.emit(|| Trace::ConfChangeIgnored {
-                    kind,
-                    change,
-                    config: config.clone(),
-                    reason,
-                });
-                *entry = Entry::normal(Vec::new());
-            }
-            None => self.pending_conf_index = index,
-        }
-        Ok(())
-    }
-
-    /// Returns why a change cannot be proposed while the latest one may be at index `pending`.
-    fn conf_change_refusal(&self, change: &ConfChangeV2, pending: u64) -> Option<ConfChangeRefusal> {
-        match (self.members.config.is_joint(), change.changes.is_empty()) {
-            _ if self.config.disable_conf_change_validation => None,
-            _ if pending > self.log.applied => Some(ConfChangeRefusal::Pending {
-                index: pending,
-                applied: self.log.applied,
-            }),
-            (true, false) => Some(ConfChangeRefusal::Joint),
-            (false, true) => Some(ConfChangeRefusal::NotJoint),
-            _ => None,
-        }
-    }
-
-    /// Rejects the leader's own proposal if a membership change in it would not take effect. Otherwise the proposal
-    /// would appear to succeed.
-    pub(crate) fn check_own_conf_changes(&self, entries: &[Entry]) -> Result<(), Error> {
-        let takes_proposals = self.members.get(self.id()).is_some() && self.transferee == NONE;
-        if self.role != Role::Leader || !takes_proposals || self.config.disable_conf_change_validation {
-            return Ok(());
-        }
-        self.check_fence()?;
-        let mut pending = self.pending_conf_index;
-        for (entry, index) in entries.iter().zip(self.log.last_index() + 1..) {
-            // A change that cannot be decoded is rejected later, by `check_conf_change`.
-            let Ok(Some(change)) = entry.conf_change() else {
-                continue;
-            };
-            if let Some(refusal) = self.conf_change_refusal(&change, pending) {
-                return Err(Error::ProposalDropped(Dropped::ConfChange(refusal)));
-            }
-            self.members.changed(&change, index).map_err(Error::Membership)?;
-            pending = index;
-        }
-        Ok(())
-    }
-
-    /// Rule 25: the leader leaves a joint configuration with `auto_leave` once the entry that created it is applied. It
-    /// retries for as long as the proposal is dropped.
-    pub(crate) fn maybe_leave_joint(&mut self, applied: u64) {
-        let leaves = self.members.config.auto_leave && self.role == Role::Leader && applied >= self.pending_conf_index;
-        if !leaves {
-            return;
-        }
-        let entry = Entry {
-            kind: EntryKind::ConfChangeV2,
-            ..Entry::normal(wire::encode_change_v2(&ConfChangeV2::leave_joint()))
-        };
-        let proposed = self.propose_as_leader(Vec::from([entry])).is_ok();
-        let config = &self.members.config;
-        self.tracer.emit(|| match proposed {
-            true => Trace::AutoLeaveProposed { config: config.clone() },
-            false => Trace::AutoLeaveDropped { config: config.clone() },
-        });
     }
 
     /// Handles the response to an append or a snapshot.
@@ -432,27 +241,6 @@ impl Raft {
                 probe.reject_hint = acknowledged;
             }
         }
-    }
-
-    pub(crate) fn handle_heartbeat_response(&mut self, message: &Message) {
-        let from = message.from;
-        let last = self.log.last_index();
-        let Some(progress) = self.members.get_mut(from) else {
-            return;
-        };
-        progress.recent_active = true;
-        let is_probing = progress.state == ProgressState::Probe;
-        if is_probing && progress.flow_paused && progress.next <= last {
-            let previous = progress.next - 1;
-            self.repeat_probe(from, previous);
-        } else {
-            progress.flow_paused = false;
-            // Rule 17: send the missing entries, or an empty append if the in-flight window is full.
-            if progress.matched < last || is_probing {
-                self.send_append(from);
-            }
-        }
-        self.handle_read_acknowledgement(message);
     }
 
     pub(crate) fn handle_unreachable(&mut self, message: &Message) {
@@ -583,22 +371,6 @@ impl Raft {
         sent.reject = true;
         sent.reject_hint = hint.index;
         sent.log_term = hint.term;
-        Ok(())
-    }
-
-    /// Handles a heartbeat. Its commit index must not exceed the last index that this node has acknowledged (rule 14).
-    pub(crate) fn handle_heartbeat(&mut self, message: &mut Message) -> Result<(), Error> {
-        if self.rules.broken(BrokenRule::CommitGoesBack) {
-            self.log.committed = message.commit.min(self.log.last_index());
-        }
-        self.log
-            .commit_to(message.commit)
-            .map_err(|conflict| self.fence(conflict))?;
-        if self.waits_for_requested_snapshot() {
-            // The first request may have been lost, or have arrived before the leader had a snapshot (raft-rs).
-            self.send_snapshot_request(message.from);
-        }
-        self.send(MessageKind::HeartbeatResp, message.from).context = core::mem::take(&mut message.context);
         Ok(())
     }
 }

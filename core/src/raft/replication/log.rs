@@ -72,12 +72,14 @@ fn payload_size(entry: &Entry) -> u64 {
     entry.parts().data.len() as u64
 }
 
+/// A window of the log, and the positions in it. None of `applied`, `applying` and `committed` ever decreases.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Log {
     /// The entry before the window.
     start: EntryId,
+    /// Consecutive indexes from `start.index + 1`, with terms that never decrease.
     entries: VecDeque<Entry>,
-    /// One past the last durable entry.
+    /// One past the last durable entry. At most `persisting_end`.
     stable_end: u64,
     /// One past the last entry that was emitted for persisting.
     persisting_end: u64,
@@ -87,9 +89,11 @@ pub(crate) struct Log {
     incoming_persisting: bool,
     /// The latest snapshot that the application has taken, for members that are too far behind.
     snapshot: Snapshot,
+    /// At most the last index. No entry up to here is ever replaced.
     pub(crate) committed: u64,
+    /// At most `applying`.
     pub(crate) applied: u64,
-    /// The last entry that was emitted for applying.
+    /// The last entry that was emitted for applying. At most `committed`.
     pub(crate) applying: u64,
     /// The encoded size in bytes of the entries that were emitted for applying and are not yet applied.
     applying_size: u64,

@@ -22,7 +22,7 @@ pub enum ProgressState {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Progress {
-    /// The highest index that the member is known to have (`matchIndex`).
+    /// The highest index that the member is known to have (`matchIndex`). It is below `next`.
     pub matched: u64,
     /// The index of the next entry to send (`nextIndex`).
     pub next: u64,

@@ -1,11 +1,11 @@
-//! Snapshots for members that are too far behind (§7 of the paper), and the membership that comes with them.
+//! InstallSnapshot: sending a snapshot to a member that is too far behind, and restoring one (§7 of the paper).
 
 use alloc::boxed::Box;
 
 use crate::raft::broken_rules::BrokenRule;
 use crate::raft::error::Error;
 use crate::raft::membership::configuration::Members;
-use crate::raft::message::{ConfChangeV2, ConfState, Message, MessageKind, NONE, NodeId, Snapshot};
+use crate::raft::message::{Message, MessageKind, NONE, NodeId, Snapshot};
 use crate::raft::node::dispatch::{MESSAGE_LIMIT, OUT_OF_RANGE};
 use crate::raft::node::saved::saved;
 use crate::raft::node::state::{Raft, Role, Wait};
@@ -241,69 +241,5 @@ impl Raft {
             snapshot: id,
         });
         Ok(true)
-    }
-
-    // ---- membership
-
-    /// Applies a committed membership change.
-    pub(crate) fn apply_conf_change(&mut self, change: &ConfChangeV2) -> Result<ConfState, Error> {
-        if !self.rules.broken(BrokenRule::ApplyOvertakenChange)
-            && let Some(members) = self.apply_overtaken_change(change)
-        {
-            return members;
-        }
-        let last = self.log.last_index();
-        let members = match self.rules.broken(BrokenRule::SwitchDirectly) {
-            true => self.members.switched(change, last),
-            false => self.members.changed(change, last),
-        };
-        self.switch_members(members.map_err(Error::Membership)?);
-        Ok(self.members.config.conf_state())
-    }
-
-    /// Installs a new membership and handles its immediate effects (rule 27).
-    pub(crate) fn switch_members(&mut self, members: Members) {
-        self.members = members;
-        let config = &self.members.config;
-        self.tracer.emit(|| Trace::ConfigSwitched { config: config.clone() });
-        let me = self.members.get(self.id());
-        self.is_learner = me.is_some_and(|progress| progress.is_learner);
-        let demoted = me.is_none() || self.is_learner;
-        if self.role != Role::Leader {
-            return;
-        }
-        if demoted {
-            // A removed leader has a whole election timeout to tell the others, before it steps down.
-            if !self.is_learner {
-                self.election_elapsed = 0;
-            }
-            if self.config.step_down_on_removal {
-                self.become_follower(self.term, NONE);
-            } else if self.maybe_commit() {
-                // A removed leader accepts no proposals, so no later acknowledgement would commit the entries that the
-                // remaining voters already have.
-                self.broadcast_append();
-            }
-            return;
-        }
-        if self.members.config.incoming.is_empty() {
-            return;
-        }
-        if self.maybe_commit() {
-            // A smaller quorum may already have acknowledged more entries.
-            self.broadcast_append();
-        } else {
-            self.for_each_peer(|raft, peer| {
-                raft.maybe_send_append(peer, false);
-            });
-        }
-        // No other voter is left whose acknowledgement would confirm the waiting reads.
-        if self.members.config.is_singleton() {
-            self.release_postponed_reads();
-            self.answer_confirmed_reads();
-        }
-        if self.transferee != NONE && !self.members.config.is_voter(self.transferee) {
-            self.transferee = NONE;
-        }
     }
 }
