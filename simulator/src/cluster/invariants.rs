@@ -112,7 +112,7 @@ impl Checker {
                 redis::Fact::ReplicasReset => self.keys.role_changed(node, now),
                 redis::Fact::Broken(text) => {
                     self.violations
-                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
+                        .add(Found::new(Invariant::Fence, &[node], Message::fault(text)));
                 }
                 _ => {}
             }
@@ -120,8 +120,7 @@ impl Checker {
         if !effects.facts.redis.is_empty()
             && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
-            self.violations
-                .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
+            self.violations.add(Found::new(Invariant::LedgerTruth, &nodes, message));
         }
         let machines = Machines { servers, members };
         for fact in &effects.facts.cluster {
@@ -147,7 +146,7 @@ impl Checker {
                 }
                 Fact::Broken(text) => {
                     self.violations
-                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
+                        .add(Found::new(Invariant::Fence, &[node], Message::fault(text)));
                 }
             }
         }
@@ -185,7 +184,7 @@ impl Checker {
                 &[&other, &node, &slot, &epoch],
             );
             self.violations
-                .add(Found::new(Invariant::OneOwner, &[other, node], epoch, 0, message));
+                .add(Found::new(Invariant::OneOwner, &[other, node], message).in_term(epoch));
         }
     }
 
@@ -201,7 +200,7 @@ impl Checker {
                 &[&first, &node, &epoch],
             );
             self.violations
-                .add(Found::new(Invariant::OneWinner, &[first, node], epoch, 0, message));
+                .add(Found::new(Invariant::OneWinner, &[first, node], message).in_term(epoch));
         }
     }
 
@@ -214,7 +213,7 @@ impl Checker {
                 &[&node, &first, &to, &epoch],
             );
             self.violations
-                .add(Found::new(Invariant::OneVote, &[node], epoch, 0, message));
+                .add(Found::new(Invariant::OneVote, &[node], message).in_term(epoch));
         }
     }
 
@@ -229,8 +228,7 @@ impl Checker {
             "{} exceeded the redirect limit",
             &[&write_name(write)],
         );
-        self.violations
-            .add(Found::new(Invariant::ReachesOwner, &[], 0, 0, message));
+        self.violations.add(Found::new(Invariant::ReachesOwner, &[], message));
     }
 
     // ---- writes
@@ -271,7 +269,7 @@ impl Checker {
             &[&member.id, &write_name(write), &print_time(window), &heard, &masters],
         );
         self.violations
-            .add(Found::new(Invariant::NoLateWrites, &[member.id], 0, 0, message));
+            .add(Found::new(Invariant::NoLateWrites, &[member.id], message));
     }
 
     /// Checks that a replica that fails over automatically lacks no acknowledged write older than its data may be. The
@@ -299,6 +297,6 @@ impl Checker {
             ],
         );
         self.violations
-            .add(Found::new(Invariant::BoundedLoss, &[member.id], 0, 0, message));
+            .add(Found::new(Invariant::BoundedLoss, &[member.id], message));
     }
 }

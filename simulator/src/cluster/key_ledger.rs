@@ -1,8 +1,11 @@
 //! Checks that the operation neither deletes nor hides an acknowledged key.
 //!
-//! A write leaves a server in four ways. `MIGRATE` has put it on another. A restart or a full synchronization is
-//! Redis' own loss, unless a claim has demoted the server. That is checked here, as are a deletion for a newer
-//! owner, and the operation's `DEL`. At the end, convergence requires that no master hides a key.
+//! A key that disappears from a server is fine if `MIGRATE` has put it on another. It is also not the operation's fault
+//! if a restart or a full synchronization has dropped it, because Redis loses those writes by itself.
+//!
+//! The operation is at fault if one of its own steps causes the loss: its claim to a slot demotes a server or makes one
+//! delete keys, or its `DEL` removes the only copy. Those cases are checked here. At the end of a run, convergence also
+//! requires that no master holds a key of another's slot.
 
 use alloc::collections::BTreeMap;
 
@@ -10,7 +13,7 @@ use quorate::cluster::bus::SlotSet;
 use quorate::cluster::key_slot;
 use quorate::resp::Bytes;
 
-use super::member::Member;
+use super::member::{Claim, Member};
 use crate::base::sentence::Message;
 use crate::base::time::Time;
 use crate::redis::node_id::machine;
@@ -38,10 +41,10 @@ impl<'a> Machines<'a> {
     /// Returns the wanted masters that have not been replaced, including those that are down.
     fn masters(self, is_wanted: impl Fn(&Member) -> bool) -> impl Iterator<Item = (&'a Member, &'a Redis)> {
         let is_replaced = move |member: &Member| {
-            let (epoch, slots) = &member.claimed;
-            let mut newer = self.members.iter().filter(|other| other.claimed.0 > *epoch);
+            let Claim { epoch, slots } = &member.claimed;
+            let mut newer = self.members.iter().filter(|other| other.claimed.epoch > *epoch);
             newer.any(|other| {
-                slots.iter().filter(|slot| other.claimed.1.contains(*slot)).count() > usize::from(slots.len() / 2)
+                slots.iter().filter(|slot| other.claimed.slots.contains(*slot)).count() > usize::from(slots.len() / 2)
             })
         };
         let all = self.members.iter().zip(self.servers);
@@ -109,7 +112,7 @@ impl KeyLedger {
             }
             _ => return None,
         };
-        Some(Found::new(Invariant::Fence, &[holder], 0, 0, message))
+        Some(Found::new(Invariant::Fence, &[holder], message))
     }
 
     /// Checks an acknowledged write that `node` has deleted.
@@ -126,7 +129,7 @@ impl KeyLedger {
             let mut owners = machines
                 .members
                 .iter()
-                .filter(|member| member.id == node || member.claimed.1.contains(slot));
+                .filter(|member| member.id == node || member.claimed.slots.contains(slot));
             if owners.any(|member| self.is_unforeseen(member.id, sent)) {
                 return None;
             }
@@ -140,11 +143,11 @@ impl KeyLedger {
             "node {} deleted from slot {} the acknowledged write {}",
             &[&node, &slot, &write_name(write)],
         );
-        Some(Found::new(Invariant::Fence, &[node], 0, 0, message))
+        Some(Found::new(Invariant::Fence, &[node], message))
     }
 }
 
 /// Returns a master's slots, or its last ones if it is down.
 fn slots_of(member: &Member) -> &SlotSet {
-    member.claim().map_or(&member.claimed.1, |(_, slots)| slots)
+    member.claim().map_or(&member.claimed.slots, |(_, slots)| slots)
 }

@@ -56,6 +56,13 @@ pub(super) struct Process {
     keys: BTreeMap<u16, u64>,
 }
 
+/// A master's slots, with the config epoch under which it claims them.
+#[derive(Clone, Debug)]
+pub(super) struct Claim {
+    pub(super) epoch: u64,
+    pub(super) slots: SlotSet,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Member {
     pub(super) id: u64,
@@ -78,8 +85,8 @@ pub(crate) struct Member {
     pub(super) is_manual_failover: bool,
     /// The last epoch in which it won an election.
     won: u64,
-    /// The config epoch and slots that it last announced as a master.
-    pub(super) claimed: (u64, SlotSet),
+    /// What it last announced as a master.
+    pub(super) claimed: Claim,
     worst_disk: Option<WorstDisk>,
     /// The last epoch in which it announced a vote, and the last in which it asked for votes.
     voted: u64,
@@ -106,7 +113,10 @@ impl Member {
             running_since: 0,
             is_manual_failover: false,
             won: 0,
-            claimed: (0, SlotSet::new()),
+            claimed: Claim {
+                epoch: 0,
+                slots: SlotSet::new(),
+            },
             worst_disk: has_worst_disk.then(|| WorstDisk::new(seed, id)),
             voted: 0,
             asked: 0,
@@ -133,7 +143,7 @@ impl Member {
         let slots = self
             .node()
             .and_then(|node| node.slots_of(node.master().unwrap_or(node.id())));
-        slots.unwrap_or(&self.claimed.1).len()
+        slots.unwrap_or(&self.claimed.slots).len()
     }
 
     // ---- inputs
@@ -594,9 +604,12 @@ impl Member {
             Output::Send { link, message } => {
                 let header = &message.header;
                 let claims = (header.config_epoch, &header.slots);
-                if header.flags.any(NodeFlags::MASTER) && claims != (self.claimed.0, &self.claimed.1) {
-                    self.claimed = (header.config_epoch, header.slots.clone());
-                    let (epoch, slots) = self.claimed.clone();
+                if header.flags.any(NodeFlags::MASTER) && claims != (self.claimed.epoch, &self.claimed.slots) {
+                    self.claimed = Claim {
+                        epoch: header.config_epoch,
+                        slots: header.slots.clone(),
+                    };
+                    let Claim { epoch, slots } = self.claimed.clone();
                     effects.facts.cluster.push(Fact::Claimed { epoch, slots });
                 }
                 if let Some((connection, to)) = process.links.get(&link) {

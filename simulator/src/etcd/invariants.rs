@@ -101,7 +101,7 @@ impl Checker {
     }
 
     fn violate(&mut self, invariant: Invariant, nodes: Vec<u64>, message: Message) {
-        self.add_violation(Found::new(invariant, &nodes, 0, 0, message));
+        self.add_violation(Found::new(invariant, &nodes, message));
     }
 
     pub(super) fn check(

@@ -157,7 +157,7 @@ impl Checker {
     }
 
     fn violate(&mut self, invariant: Invariant, nodes: &[u64], term: u64, index: u64, message: Message) {
-        self.add_violation(Found::new(invariant, nodes, term, index, message));
+        self.add_violation(Found::new(invariant, nodes, message).in_term(term).at_index(index));
     }
 
     /// Checks the effects of one event on one node.

@@ -163,15 +163,26 @@ pub(crate) struct Found {
 }
 
 impl Found {
-    pub(crate) fn new(invariant: Invariant, nodes: &[u64], term: u64, index: u64, message: Message) -> Self {
+    pub(crate) fn new(invariant: Invariant, nodes: &[u64], message: Message) -> Self {
         let violation = Violation {
             invariant,
             nodes: nodes.to_vec(),
-            term,
-            index,
+            term: 0,
+            index: 0,
             text: message.text(),
         };
         Self { violation, message }
+    }
+
+    /// Adds the term, or the epoch, in which it happened.
+    pub(crate) fn in_term(mut self, term: u64) -> Self {
+        self.violation.term = term;
+        self
+    }
+
+    pub(crate) fn at_index(mut self, index: u64) -> Self {
+        self.violation.index = index;
+        self
     }
 }
 

@@ -171,7 +171,7 @@ impl History {
                 )
             });
             // The window is kept, so later checks of this register may fail too. Only the first violation is shown.
-            return Some(Found::new(Invariant::Linearizable, &[], 0, 0, message));
+            return Some(Found::new(Invariant::Linearizable, &[], message));
         }
         if all_done {
             register.states = Vec::with_capacity(search.states.len());

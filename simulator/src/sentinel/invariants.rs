@@ -104,7 +104,7 @@ impl Checker {
                 redis::Fact::ReplicasReset => self.contacts.entry(node).or_default().heard.clear(),
                 redis::Fact::Broken(text) => {
                     self.violations
-                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
+                        .add(Found::new(Invariant::Fence, &[node], Message::fault(text)));
                 }
                 _ => {}
             }
@@ -112,8 +112,7 @@ impl Checker {
         if !effects.facts.redis.is_empty()
             && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
-            self.violations
-                .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
+            self.violations.add(Found::new(Invariant::LedgerTruth, &nodes, message));
         }
         for fact in &effects.facts.sentinel {
             match fact {
@@ -121,7 +120,7 @@ impl Checker {
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),
                 Fact::Broken(text) => {
                     self.violations
-                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
+                        .add(Found::new(Invariant::Fence, &[node], Message::fault(text)));
                 }
             }
         }
@@ -167,7 +166,7 @@ impl Checker {
             ),
         };
         self.violations
-            .add(Found::new(Invariant::BoundedLoss, &[node], 0, 0, message));
+            .add(Found::new(Invariant::BoundedLoss, &[node], message));
     }
 
     // ---- sentinels
@@ -219,7 +218,7 @@ impl Checker {
                 &[&first, &node, &name, &epoch],
             );
             self.violations
-                .add(Found::new(Invariant::OneLeader, &[first, node], epoch, 0, message));
+                .add(Found::new(Invariant::OneLeader, &[first, node], message).in_term(epoch));
         }
     }
 
@@ -233,7 +232,7 @@ impl Checker {
                 &[&epoch, &group, &first, &by, &address, &node],
             );
             self.violations
-                .add(Found::new(Invariant::ConfigAgreement, &[by, node], epoch, 0, message));
+                .add(Found::new(Invariant::ConfigAgreement, &[by, node], message).in_term(epoch));
         }
     }
 
@@ -257,7 +256,7 @@ impl Checker {
                 ],
             );
             self.violations
-                .add(Found::new(Invariant::OneVote, &[node], epoch, 0, message));
+                .add(Found::new(Invariant::OneVote, &[node], message).in_term(epoch));
         }
     }
 }

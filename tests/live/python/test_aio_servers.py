@@ -128,7 +128,6 @@ def test_client_survives_a_slot_migration_and_a_primary_failure(tmp_path: Path, 
             await go_on()
             assert sum(counter.unknown for counter in counters) == 0, "a slot on its way breaks no connection"
             for counter in counters:
-                assert await redis.call("WAIT", 0, 0) >= 0
                 await counter.end()
 
             victim = await asyncio.to_thread(members.owner, SLOTS[2])
