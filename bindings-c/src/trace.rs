@@ -17,7 +17,7 @@ use crate::text::read;
 pub struct quorate_trace_file {
     /// The name by which reports and errors refer to it: NUL-terminated UTF-8.
     pub name: *const c_char,
-    /// Its content: UTF-8 or UTF-16.
+    /// Its content: UTF-8, or UTF-16 with a byte order mark.
     pub content: quorate_bytes,
 }
 

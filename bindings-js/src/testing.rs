@@ -1,6 +1,6 @@
 //! The decisions of `quorate/testing`. They are functions and not methods, so that a bundler can drop them.
 
-use quorate_simulator::{Drill, FaultSearch, Rerun, System};
+use quorate_simulator::{Drill, FaultSearch, Rerun, System, runs};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::sim::{RawWorld, or_report, text, write_json};
@@ -107,10 +107,20 @@ pub fn applied_faults(world: &RawWorld, count: usize) {
     write_json(&world.world.applied_faults(count));
 }
 
-/// Writes the line for a failed run's report to the outbox.
+/// Writes the report of a storm's failed run to the outbox. The inbox holds the world's report, a NUL and the cause.
 #[wasm_bindgen]
-pub fn search_remark(has_faults: bool, recurred: bool) {
-    write_json(&FaultSearch::remark(has_faults, recurred));
+pub fn storm_report(len: usize, seed: f64, has_faults: bool, recurred: bool) {
+    let (seed, remark) = (seed as u64, FaultSearch::remark(has_faults, recurred));
+    write_json(&text(len, |input| {
+        let (findings, cause) = input.split_once('\0').unwrap_or((input, ""));
+        runs::storm_report(
+            seed,
+            cause,
+            remark,
+            findings,
+            &format!("storm(..., {{ seed: {seed} }})"),
+        )
+    }));
 }
 
 /// Starts a search, which `probe` then holds.
@@ -170,12 +180,12 @@ pub fn drill_start(probe: &mut RawWorld) {
     );
 }
 
-/// Returns the number of runs that the incident in the inbox needs.
+/// Writes the runs of the incidents in the inbox to the outbox. Their names are between NULs.
 #[wasm_bindgen]
-pub fn drill_runs(probe: &RawWorld, len: usize) -> usize {
-    text(len, |incident| {
-        probe.drill.as_ref().map_or(0, |drill| drill.runs(incident))
-    })
+pub fn drill_schedule(probe: &RawWorld, len: usize) {
+    text(len, |names| {
+        write_json(&probe.drill.as_ref().map(|drill| drill.schedule(names.split('\0'))))
+    });
 }
 
 /// Plans a run of the incident in the inbox, which `drill_select` has returned.
@@ -186,10 +196,24 @@ pub fn drill_plan(probe: &RawWorld, world: &mut RawWorld, len: usize, index: usi
     });
 }
 
-/// Writes the reason to end a hung run to the outbox, or `null`.
+/// Writes the reason to end a run to the outbox, or `null`.
 #[wasm_bindgen]
-pub fn drill_hang(world: &RawWorld) {
-    write_json(&world.world.drill_hang());
+pub fn overdue_run(world: &RawWorld, elapsed: f64, timeout: Option<f64>) {
+    write_json(
+        &world
+            .world
+            .overdue_run("the scenario", elapsed as u64, timeout.map(|time| time as u64)),
+    );
+}
+
+/// Checks the options that drills and storms share. Writes the number of runs at a time to the outbox, or a message.
+#[wasm_bindgen]
+pub fn concurrent_runs(asked: Option<f64>, usual: f64, has_fixed_ports: bool, timeout: Option<f64>) {
+    let jobs = runs::concurrent_runs(asked.map(|jobs| jobs as usize), usual as usize, has_fixed_ports);
+    match runs::time_limit(timeout.map(|time| time as u64)).and(jobs) {
+        Ok(jobs) => write_json(&jobs),
+        Err(message) => write_json(&message),
+    }
 }
 
 /// Judges a run, and writes to the outbox whether its row names a script. The inbox holds the call that repeats it, the path for its script,

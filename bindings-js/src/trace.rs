@@ -1,5 +1,6 @@
 //! The checker of Raft traces. Files are bytes in the inbox. Reports and views are JSON in the outbox.
 
+use quorate::text::decode_marked;
 use quorate_trace::{Error, Trace};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -15,6 +16,22 @@ pub struct RawTrace(Trace);
 #[wasm_bindgen]
 pub fn trace_check_size(bytes: f64) -> bool {
     quorate_trace::check_size(bytes as usize).map_err(report).is_ok()
+}
+
+/// Decodes a file, and writes it to the outbox as UTF-8. The inbox holds `name_len` bytes that name its encoding, and
+/// then the file. Returns whether that encoding is known.
+#[wasm_bindgen]
+pub fn decode_text(len: usize, name_len: usize) -> bool {
+    let decoded = exchange::read(len, |inbox| {
+        let (name, bytes) = inbox.split_at(name_len.min(inbox.len()));
+        String::from_utf8_lossy(name)
+            .parse()
+            .map(|encoding| decode_marked(bytes, encoding))
+    });
+    decoded
+        .map(|text| exchange::set_outbox(text.into_bytes()))
+        .map_err(|failed| error::report_plain("invalid_argument", &failed))
+        .is_ok()
 }
 
 /// Parses the files in the inbox. Each is its name and then its content, and `ends` has the end of each of these.

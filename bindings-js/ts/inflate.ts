@@ -10,7 +10,6 @@ declare function loadFflate(): Pick<typeof Fflate, "inflateSync">;
 let fflate: ReturnType<typeof loadFflate> | undefined;
 
 interface Builtins {
-  "node:buffer": { Buffer: { from(text: string, encoding: "base64"): Uint8Array } };
   "node:zlib": { inflateRawSync(data: Uint8Array, options: { chunkSize: number }): Uint8Array<ArrayBuffer> };
 }
 
@@ -20,17 +19,12 @@ interface Host {
 
 /** Returns the `size` bytes that `packed`, DEFLATE data in base64, unpacks to. */
 export function unpack(packed: string, size: number): Uint8Array<ArrayBuffer> {
+  const bytes = Uint8Array.fromBase64(packed);
   // An import would make bundlers for browsers look for these modules.
   const { process } = globalThis as Host;
-  const buffer = process?.getBuiltinModule?.("node:buffer");
   const zlib = process?.getBuiltinModule?.("node:zlib");
   // With a byte to spare, zlib finds the end in its first chunk, and copies nothing.
-  if (buffer && zlib) return zlib.inflateRawSync(buffer.Buffer.from(packed, "base64"), { chunkSize: size + 1 });
-
-  const text = atob(packed);
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i += 1) bytes[i] = text.charCodeAt(i);
-  return inflate(bytes, size);
+  return zlib ? zlib.inflateRawSync(bytes, { chunkSize: size + 1 }) : inflate(bytes, size);
 }
 
 /** Returns the `size` bytes that the DEFLATE data unpacks to. */

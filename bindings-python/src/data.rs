@@ -150,11 +150,6 @@ pub(crate) fn wrong_type(object: &Bound<'_, PyAny>, expected: &str) -> PyErr {
     }
 }
 
-/// Imports a module of the package that may not be loaded yet. Signal handlers and forks wait until it is complete.
-pub(crate) fn load<'py>(py: Python<'py>, module: &str) -> PyResult<Bound<'py, PyAny>> {
-    py.import("quorate._lazy")?.call_method1("load", (module,))
-}
-
 /// An iterable of keys, or of other byte strings.
 pub(crate) struct Keys<'py>(pub(crate) Bound<'py, PyAny>);
 

@@ -96,8 +96,8 @@ mod _quorate {
     use super::sim::World;
     #[pymodule_export]
     use super::testing::{
-        Drill, FaultSearch, applied_faults, can_replay, linked_report, parse_time, system_url, unsupported_warning,
-        world_for_guests, write_counts,
+        Drill, FaultSearch, applied_faults, can_replay, check_timeout, concurrent_runs, linked_report, parse_time,
+        storm_report, system_url, unsupported_warning, world_for_guests, write_counts,
     };
     #[pymodule_export]
     use super::trace::check_trace;

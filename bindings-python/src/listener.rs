@@ -58,9 +58,9 @@ impl Listener {
         self.call(py, move |world| drill.plan_run(world, &incident, index))
     }
 
-    /// Returns the reason to end a drill's run, if its program hangs.
-    fn hang(&self, py: Python<'_>) -> PyResult<Option<String>> {
-        self.call(py, |world| Ok(world.drill_hang()))
+    /// Returns the reason to end a run that has taken `elapsed` microseconds, if there is one.
+    fn overdue(&self, py: Python<'_>, elapsed: Time, timeout: Option<Time>) -> PyResult<Option<String>> {
+        self.call(py, move |world| Ok(world.overdue_run("the scenario", elapsed, timeout)))
     }
 
     /// Returns why a test fails although its program has not. The first `count` planned faults are a storm's.

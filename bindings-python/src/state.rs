@@ -34,7 +34,7 @@ fn read_or<M: Saved>(state: &Bytes<'_>, error: fn(InvalidState) -> PyErr) -> PyR
 
 pub(crate) fn pickled<'py>(class: Bound<'py, PyType>, state: Bound<'py, PyBytes>) -> PyResult<Pickled<'py>> {
     // Existing pickles refer to this function by name.
-    let restore = crate::data::load(class.py(), "quorate._records.raft")?.getattr("again")?;
+    let restore = class.py().import("quorate._records.raft")?.getattr("again")?;
     Ok((restore, (class, state)))
 }
 

@@ -3,7 +3,7 @@
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::PyDict;
-use quorate_simulator::{Rerun, System, Time, Verdict};
+use quorate_simulator::{Rerun, System, Time, Verdict, runs};
 
 use crate::lock::Lock;
 use crate::sim::{World, setting_lines};
@@ -35,6 +35,26 @@ pub(crate) fn system_url(system: &str, address: &str, password: &str) -> PyResul
 #[pyfunction]
 pub(crate) fn parse_time(text: &str) -> Option<Time> {
     quorate_simulator::parse_time(text)
+}
+
+/// Returns the number of runs at a time. Raises `ValueError` if `asked` is impossible.
+#[pyfunction]
+pub(crate) fn concurrent_runs(asked: Option<i64>, usual: usize, has_fixed_ports: bool) -> PyResult<usize> {
+    let asked = asked.map(|jobs| usize::try_from(jobs).unwrap_or(0));
+    runs::concurrent_runs(asked, usual, has_fixed_ports).map_err(PyValueError::new_err)
+}
+
+/// Raises `ValueError` if a run's timeout, in microseconds, is too short.
+#[pyfunction]
+pub(crate) fn check_timeout(timeout: Option<Time>) -> PyResult<()> {
+    let explain = |reason| PyValueError::new_err(format!("{reason}; a number counts microseconds"));
+    runs::time_limit(timeout).map(drop).map_err(explain)
+}
+
+/// Returns the report of a storm's failed run, from the world's report.
+#[pyfunction]
+pub(crate) fn storm_report(seed: u64, cause: &str, remark: &str, findings: &str) -> String {
+    runs::storm_report(seed, cause, remark, findings, &format!("storm(..., seed={seed})"))
 }
 
 /// Returns those of a world's first `count` planned faults that took effect, with the times at which they did.
@@ -114,6 +134,12 @@ impl Drill {
     /// Returns the number of runs that an incident needs.
     fn runs(&self, py: Python<'_>, incident: &str) -> PyResult<usize> {
         Ok(self.0.lock(py)?.runs(incident))
+    }
+
+    /// Returns the runs of these incidents, each with its index.
+    fn schedule(&self, py: Python<'_>, incidents: Vec<String>) -> PyResult<Vec<(String, usize)>> {
+        let runs = self.0.lock(py)?.schedule(incidents.iter().map(String::as_str));
+        Ok(runs.into_iter().map(|(name, index)| (name.into(), index)).collect())
     }
 
     /// Returns the verdict, the table, and the rows as JSON.

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueHint, value_parser};
+use quorate::text::Encoding;
 use quorate_simulator::defaults::COMMAND_STORM_SEEDS;
 use quorate_simulator::{System, Time, parse_time};
 
@@ -183,6 +184,9 @@ pub(crate) struct Run {
     /// The script's file, or - for stdin
     #[arg(value_hint = ValueHint::FilePath)]
     pub(crate) script: PathBuf,
+    /// The encoding of a file without a byte order mark, such as windows-1252 or gbk
+    #[arg(long, value_name = "NAME", default_value = "utf-8")]
+    pub(crate) encoding: Encoding,
     /// Print every message, as a sequence diagram
     #[arg(long, conflicts_with = "json")]
     pub(crate) diagram: bool,
@@ -196,6 +200,9 @@ pub(crate) struct Check {
     /// The trace, or one file per node, or - for stdin
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     pub(crate) files: Vec<PathBuf>,
+    /// The encoding of a file without a byte order mark, such as windows-1252 or gbk
+    #[arg(long, value_name = "NAME", default_value = "utf-8")]
+    pub(crate) encoding: Encoding,
     /// Also exit with 1 for a broken rule that has done no harm yet
     #[arg(long)]
     pub(crate) strict: bool,
@@ -209,6 +216,9 @@ pub(crate) struct Lab {
     /// A script, or the files of a Raft trace, or servers' logs
     #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub(crate) files: Vec<PathBuf>,
+    /// The encoding of a file without a byte order mark, such as windows-1252 or gbk
+    #[arg(long, value_name = "NAME", default_value = "utf-8")]
+    pub(crate) encoding: Encoding,
     /// The address to bind
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub(crate) host: IpAddr,

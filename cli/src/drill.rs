@@ -1,8 +1,8 @@
 //! `quorate drill`. The simulator's `Drill` plans and judges the runs.
 
 use std::ffi::OsString;
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use quorate_simulator::{Drill, DrillVerdict, FaultSearch, Rerun, SECOND, Time, print_time};
 use serde_json::json;
@@ -95,11 +95,7 @@ impl Session {
             crate::eprint("drill: the command did not end, so each run stops it as a service.");
         }
         self.drill = Some(plan.clone());
-        let indexed = |incident: &&'static str| {
-            let incident = *incident;
-            (0..plan.runs(incident)).map(move |index| (incident, index))
-        };
-        let planned = Vec::from_iter(self.incidents.iter().flat_map(indexed));
+        let planned = plan.schedule(self.incidents.iter().copied());
         let mut waiting = (0..).zip(planned.iter().copied());
         self.runs_left = planned.len();
         while self.runs_left > 0 {
@@ -253,8 +249,10 @@ fn names_busy_port(output: &str) -> bool {
         .any(|words| output.contains(words))
 }
 
-fn write(path: Option<&Path>, text: &str) -> Result<(), Error> {
+fn write(path: Option<&Path>, report: &quick_junit::Report) -> Result<(), Error> {
     path.map_or(Ok(()), |path| {
-        fs::write(path, text).map_err(Error::io(format!("cannot write {}", path.display())))
+        let text = report.to_string().map_err(io::Error::other);
+        text.and_then(|text| fs::write(path, text))
+            .map_err(Error::io(format!("cannot write {}", path.display())))
     })
 }

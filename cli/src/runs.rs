@@ -6,7 +6,7 @@ use std::io::{self, IsTerminal, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_simulator::defaults::RUN_TIMEOUT_S;
+use quorate_simulator::runs::{concurrent_runs, time_limit};
 use quorate_simulator::{SECOND, Time, World, print_time};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -61,6 +61,8 @@ struct Test {
     command: Vec<OsString>,
     variables: Vec<(String, String)>,
     timeout: Option<Time>,
+    /// The `timeout`, or its default.
+    limit: Time,
     is_strict: bool,
     stop: watch::Receiver<()>,
 }
@@ -89,10 +91,10 @@ pub(crate) async fn with_runs(
     direct: impl AsyncFnOnce(&mut Runs) -> Result<Exit, Error>,
 ) -> Result<Exit, Error> {
     let deployment = Deployment::new(arguments.world, None);
-    let jobs = match (arguments.jobs, deployment.ports.iter().any(|port| *port != 0)) {
-        (Some(2..), true) => return Err(Error::Invalid("runs on fixed ports need --jobs to be 1".into())),
-        (jobs, has_fixed_ports) => jobs.unwrap_or(if has_fixed_ports { 1 } else { default_jobs }),
-    };
+    let has_fixed_ports = deployment.ports.iter().any(|port| *port != 0);
+    let jobs = concurrent_runs(arguments.jobs.map(usize::from), default_jobs.into(), has_fixed_ports)
+        .map_err(Error::Invalid)?;
+    let limit = time_limit(arguments.timeout).map_err(Error::Invalid)?;
     let (stopper, stop) = watch::channel(());
     let test = Arc::new(Test {
         worlds: Worlds::listen(deployment.clone(), Host::loopback(), 0).await?,
@@ -100,12 +102,13 @@ pub(crate) async fn with_runs(
         command: arguments.command,
         variables: arguments.variables,
         timeout: arguments.timeout,
+        limit,
         is_strict: arguments.strict,
         stop,
     });
     let mut runs = Runs {
         test,
-        jobs: jobs.into(),
+        jobs,
         ending: Ending::Failure,
         work: None,
         running: JoinSet::new(),
@@ -235,13 +238,13 @@ impl Test {
 
     /// Waits until a run has to be ended, and returns the reason.
     async fn deadline(&self, listener: &Listener, ending: Ending) -> Result<Stop, Error> {
-        let (limit, mut stop) = (self.timeout.unwrap_or(RUN_TIMEOUT_S * SECOND), self.stop.clone());
-        let may_hang = self.timeout.is_none();
+        let (limit, timeout, mut stop) = (self.limit, self.timeout, self.stop.clone());
+        let overdue = move |world: &World, elapsed| world.overdue_run("the command", elapsed, timeout);
         let early_end = async {
             loop {
                 sleep(POLL).await;
                 let ask = move |world: &mut World| match ending {
-                    Ending::Failure if may_hang => world.drill_hang().map(Stop::Failure),
+                    Ending::Failure => overdue(world, 0).map(Stop::Failure),
                     Ending::Observation(time) if world.drill_sees_service(time) => Some(stop_service(world)),
                     Ending::Verdict if world.drill_has_verdict() => Some(stop_service(world)),
                     _ => None,
@@ -254,7 +257,7 @@ impl Test {
         let time_out = move |world: &mut World| match ending {
             Ending::Observation(_) if world.drill_sees_service(0) => stop_service(world),
             Ending::Verdict => stop_service(world),
-            _ => Stop::Failure(format!("the command did not end within {}", print_time(limit))),
+            _ => Stop::Failure(overdue(world, limit).unwrap_or_default()),
         };
         tokio::select! {
             () = sleep(Duration::from_micros(limit)) => listener.with_world(time_out).await,

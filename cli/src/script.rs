@@ -4,12 +4,15 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
+use quorate::text::decode;
 use quorate_simulator::{Action, Done, Event, GuestAction, GuestSetting, SECOND, What, World};
 use serde_json::json;
 
 use crate::arguments::Run;
 use crate::error::{Error, Exit};
 
+/// Continues the advice to save a file as UTF-8.
+pub(crate) const ENCODING_HINT: &str = ", or name its encoding, as in --encoding windows-1252";
 /// The simulator's limit on a script.
 const MAX_SCRIPT: u64 = 1 << 30;
 /// The events of sentinels, cluster nodes and etcd members that mark the stages of a failover.
@@ -26,7 +29,7 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
     let name = arguments.script.display();
     let bytes = read(&arguments.script, MAX_SCRIPT).map_err(Error::io(format!("cannot read {name}")))?;
     let invalid = |reason: &dyn std::fmt::Display| Error::Invalid(format!("{name}: {reason}"));
-    let text = decode(bytes).ok_or_else(|| invalid(&"expected text in UTF-8 or UTF-16"))?;
+    let text = decode(&bytes, arguments.encoding).map_err(|error| invalid(&format!("{error}{ENCODING_HINT}")))?;
     let mut world = World::from_script(&text).map_err(|error| match error {
         quorate_simulator::Error::BrokenRulesAbsent(_) => invalid(&format!("{error}; `quorate lab FILE` can run it")),
         _ => invalid(&error),
@@ -70,30 +73,6 @@ pub(crate) fn read(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     source.take(limit + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
-}
-
-/// Windows PowerShell writes files as UTF-16.
-fn decode(bytes: Vec<u8>) -> Option<String> {
-    let (rest, unit): (_, fn([u8; 2]) -> u16) = match &bytes[..] {
-        [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
-        _ => return decode_lines(&bytes).filter(|text| !text.contains('\0')),
-    };
-    let (pairs, []) = rest.as_chunks() else { return None };
-    String::from_utf16(&Vec::from_iter(pairs.iter().copied().map(unit))).ok()
-}
-
-/// Reads UTF-8, but comments and a tour's narration may be in another encoding, such as GBK. They are never printed.
-fn decode_lines(bytes: &[u8]) -> Option<String> {
-    let is_readable = |line: &[u8]| {
-        let mut words = line.trim_ascii_start().split(u8::is_ascii_whitespace);
-        let is_prose = |word: &[u8]| {
-            word.starts_with(b"#") || matches!(word, b"title" | b"say" | b"question" | b"option" | b"answer-is")
-        };
-        str::from_utf8(line).is_ok() || words.next().is_some_and(is_prose)
-    };
-    let mut lines = bytes.split(|&byte| byte == b'\n');
-    lines.all(is_readable).then(|| String::from_utf8_lossy(bytes).into())
 }
 
 /// Returns a line for each action, each stage of a failover and each violation.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_simulator::defaults::STORM_JOBS;
+use quorate_simulator::runs::storm_report;
 use quorate_simulator::{FaultSearch, Verdict, World};
 
 use crate::arguments::Storm;
@@ -79,20 +80,19 @@ async fn perform(runs: &mut Runs, mut search: FaultSearch) -> Result<(Verdict, B
 }
 
 fn report(runs: &Runs, outcome: Outcome, remark: &str, has_incidents: bool) -> Result<Exit, Error> {
-    let (seed, cause) = (
-        outcome.world.config().seed.to_string(),
-        outcome.failure.unwrap_or_default(),
-    );
+    let (seed, cause) = (outcome.world.config().seed, outcome.failure.unwrap_or_default());
+    let seed_text = seed.to_string();
     let (report, output) = (
         Reporter::default().report(&outcome.world)?,
         outcome.output.into_end(usize::MAX)?,
     );
     let options = Vec::from_iter(
-        ["--seed", &seed]
+        ["--seed", &seed_text]
             .into_iter()
             .chain(has_incidents.then_some("--incidents")),
     );
     let repeat = runs.command_line("storm", &options);
-    crate::print(format!("{output}\n\nseed {seed}: {cause}\n{remark}{report}\nrepeat it: {repeat}").trim_start());
+    let report = storm_report(seed, &cause, remark, &report, &repeat);
+    crate::print(format!("{output}\n\n{report}").trim_start());
     Ok(Exit::Failure)
 }

@@ -117,9 +117,6 @@ pub use cluster::config::BrokenCluster;
 pub use cluster::config::ClusterConfig;
 pub use cluster::view::{MemberView, PeerView};
 #[cfg(feature = "all-kinds")]
-#[doc(hidden)]
-pub use drills::defaults;
-#[cfg(feature = "all-kinds")]
 pub use drills::drill::Drill;
 #[cfg(feature = "all-kinds")]
 pub use drills::faults::Fault;
@@ -127,6 +124,9 @@ pub use drills::faults::Fault;
 pub use drills::row::{DrillRow, DrillVerdict, Rerun};
 #[cfg(feature = "all-kinds")]
 pub use drills::search::{FaultSearch, SearchRun, Verdict};
+#[cfg(feature = "all-kinds")]
+#[doc(hidden)]
+pub use drills::{defaults, runs};
 pub use etcd::action::{Change, ClientAction, RevisionAction};
 #[cfg(feature = "broken-rules")]
 pub use etcd::config::BrokenRevision;

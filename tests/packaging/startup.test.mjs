@@ -37,7 +37,7 @@ async function observe(program, flags = []) {
     WebAssembly.Module = new Proxy(WebAssembly.Module, {
       construct: (Module, [bytes]) => (seen.compiled.push(bytes.byteLength), new Module(bytes)),
     });
-    globalThis.atob = new Proxy(atob, { apply: (decode, _, [text]) => (seen.base64Decodings++, decode(text)) });
+    Uint8Array.fromBase64 = new Proxy(Uint8Array.fromBase64, { apply: (decode, _, [text]) => (seen.base64Decodings++, decode(text)) });
     (async () => {
       ${program};
       console.log(JSON.stringify({ ...seen, builtins: process.moduleLoadList }));

@@ -384,12 +384,32 @@ def test_run_prints_the_events_of_a_script(encoding, tmp_path):
     assert re.search(r"(?s)machine 1 becomes leader.*crash 1.*machine [23] becomes leader.*0 not", ran.stdout)
 
 
-@pytest.mark.parametrize(("encoding", "text"), [("gbk", "领导者"), ("cp1252", "Führung")])
-def test_run_reads_a_tour_in_a_regional_encoding_but_guesses_no_command(encoding, text, tmp_path):
-    (tmp_path / "tour").write_text(f"sentinel\n# {text}\nsay de {text}\nrun 1s\n", encoding)
-    assert quorate("run", tmp_path / "tour").returncode == 0
-    (tmp_path / "tour").write_text(f"sentinel\ncommand 1 set x {text}\n", encoding)
-    assert "UTF-8" in quorate("run", tmp_path / "tour").stderr
+ENCODINGS = [("gbk", "领导者"), ("cp1252", "Führung"), ("utf-16le", "Führung")]
+
+
+@pytest.mark.parametrize(("encoding", "text"), ENCODINGS)
+def test_run_reads_another_encoding_only_if_it_is_named(encoding, text, tmp_path):
+    (tmp_path / "tour").write_text(f"sentinel\nsay de {text}\nrun 1s\ncommand 1 set x {text}\n", encoding)
+    refused, line = quorate("run", tmp_path / "tour"), 1 if encoding == "utf-16le" else 2
+    assert refused.returncode == 2
+    assert re.search(rf"tour: line {line}: .*save the file as UTF-8.*--encoding", refused.stderr)
+    (tmp_path / "clean").write_text((tmp_path / "tour").read_text(encoding), "utf-8")
+    ran = quorate("run", tmp_path / "tour", "--encoding", encoding)
+    assert (ran.returncode, ran.stdout) == (0, quorate("run", tmp_path / "clean").stdout)
+
+
+@pytest.mark.parametrize(("encoding", "text"), ENCODINGS)
+def test_check_reads_another_encoding_only_if_it_is_named(encoding, text, tmp_path):
+    (tmp_path / "trace").write_text(f'{text}\n{{"raft":"crash","node":"{text}"}}\n', encoding)
+    refused = quorate("check", tmp_path / "trace")
+    assert refused.returncode == 2
+    assert re.search(r"trace:2: .*save the file as UTF-8.*--encoding", refused.stderr)
+    assert json.loads(quorate("check", tmp_path / "trace", "--encoding", encoding, "--json").stdout)["nodes"] == [text]
+
+
+def test_an_unknown_encoding_is_refused():
+    ran = quorate("run", "-", "--encoding", "klingon", input="raft\n")
+    assert (ran.returncode, "expected an encoding such as" in ran.stderr) == (2, True)
 
 
 def test_run_names_the_line_that_fails():

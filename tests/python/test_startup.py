@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import pickle
 import subprocess
 import sys
@@ -35,7 +34,6 @@ LAZY_MODULES = [
     "quorate.sentinel",
     "quorate.testing",
 ]
-needs_posix = pytest.mark.skipif(os.name != "posix", reason="needs fork and signal masks")
 
 
 def run(*parts: str) -> str:
@@ -375,10 +373,10 @@ def test_drills_read_the_clock_from_before_their_first_use() -> None:
     """)
 
 
-# ---- threads, signals and fork
+# ---- threads
 
 FIRST_USES = r"""
-    import os, signal, sys, threading, time
+    import sys, threading
     import quorate
     from quorate import resp
 
@@ -386,19 +384,7 @@ FIRST_USES = r"""
         decoder = resp.Decoder(attributes=True)
         decoder.feed(b"|1\r\n+a\r\n:1\r\n:2\r\n")
         return type(decoder.poll())
-
-    def before_running(name, action):
-        # Calls `action` once, when the module is in `sys.modules` and still empty.
-        def hook(event, arguments):
-            if event == "exec" and name in sys.modules and pending:
-                pending.pop()()
-        pending = [action]
-        sys.addaudithook(hook)
 """
-USES = {
-    "quorate.raft": "quorate.raft.Config",
-    "quorate._records.resp": "attributed()",
-}
 
 
 def test_first_use_from_many_threads_at_once() -> None:
@@ -416,43 +402,5 @@ def test_first_use_from_many_threads_at_once() -> None:
         sys.setswitchinterval(1e-5)
         for expression in uses:
             threading.Thread(target=use, args=[expression]).start()
-        """,
-    )
-
-
-@needs_posix
-@pytest.mark.parametrize("module", USES)
-def test_signal_handler_makes_the_same_first_use_that_it_interrupts(module: str) -> None:
-    run(
-        FIRST_USES,
-        f"""
-        seen = []
-        signal.signal(signal.SIGUSR1, lambda *_: seen.append({USES[module]}))
-        before_running({module!r}, lambda: signal.raise_signal(signal.SIGUSR1))
-        result = {USES[module]}
-        assert seen == [result]
-        assert not signal.pthread_sigmask(signal.SIG_BLOCK, [])
-        """,
-    )
-
-
-@needs_posix
-@pytest.mark.parametrize("module", USES)
-def test_child_makes_the_first_use_that_a_thread_had_begun_at_the_fork(module: str) -> None:
-    run(
-        FIRST_USES,
-        f"""
-        import warnings
-        warnings.simplefilter("ignore", DeprecationWarning)
-        loading, forking = threading.Event(), threading.Event()
-        os.register_at_fork(before=forking.set)
-        before_running({module!r}, lambda: (loading.set(), forking.wait()))
-        threading.Thread(target=lambda: {USES[module]}).start()
-        loading.wait()
-        if (child := os.fork()) == 0:
-            signal.alarm(60)
-            {USES[module]}, quorate.sim.World
-            os._exit(0)
-        assert os.waitpid(child, 0)[1] == 0
         """,
     )

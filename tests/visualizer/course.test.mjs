@@ -142,17 +142,33 @@ test("a teacher's tour shows the text that it has, and each mistake with its lin
   assert.match(await openFile(page, "say en Hi"), /first line must be/);
 });
 
-test("a tour opens with any line end, in GBK and in Windows-1252", async () => {
+test("a tour in UTF-8 or UTF-16 opens as it was saved, with any line end", async () => {
   const page = await browser.open({ still: true });
   for (const [bytes, text] of [
-    ["raft\rsay en One\r", "One"],
-    ["raft\r\nsay zh \xc8\xfd\xcc\xa8\r\n", "三台"],
-    ["raft\nsay de Gr\xf6\xdfe w\xe4hlen", "Größe wählen"],
+    [Buffer.from("raft\rsay en One\r"), "One"],
+    [Buffer.from("raft\nsay de Größe \ufffd"), "Größe \ufffd"],
+    [Buffer.from("\ufeffraft\r\nsay zh 三台\r\n", "utf16le"), "三台"],
   ]) {
-    await openFile(page, Buffer.from(bytes, "latin1"));
+    await openFile(page, bytes);
+    await page.locator(".sentence", { hasText: text }).waitFor();
     assert.equal(await page.locator(".sentence").innerText(), text);
   }
-  assert.match(await page.locator(".said").innerText(), /read as Windows-1252/);
+});
+
+test("a tour in another encoding opens once the user has named that", async () => {
+  const page = await browser.open({ still: true });
+  for (const [bytes, line, encoding, text] of [
+    [Buffer.from("raft\r\nsay zh \xc8\xfd\xcc\xa8\r\n", "latin1"), 2, "GBK", "三台"],
+    [Buffer.from("raft\n\nsay de Gr\xf6\xdfe w\xe4hlen", "latin1"), 3, "Windows-1252", "Größe wählen"],
+    [Buffer.from("raft\nsay en One", "utf16le"), 1, "UTF-16LE", "One"],
+  ]) {
+    await openFile(page, bytes);
+    const form = page.locator("form.encoding");
+    assert.match(await form.innerText(), new RegExp(`line ${line}, is not text in UTF-8\\s+Save the file as UTF-8`));
+    await form.locator("select").selectOption(encoding);
+    await form.locator(".primary").click();
+    assert.equal(await page.locator(".sentence").innerText(), text);
+  }
 });
 
 test("a student's link shows a goal that it reached for a while, and no other", async () => {

@@ -36,7 +36,8 @@ test("every form of a Redis log gives the same report", async () => {
       line.replace(/(\d+):X (.{24}) . (.*)/, 'pid=$1 role=sentinel timestamp="$2" level=notice message="$3"'),
     ),
     byLine((line, port) => `[pod/${port}] 2026-12-17T14:45:38.725000000Z ${line}`),
-    (text) => Buffer.from(text, "utf16le").swap16(),
+    (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
+    (text) => Buffer.concat([Buffer.from(text), Buffer.of(0xe9, 0xff)]),
   ];
   const plain = await report(page, recorded("sentinel", [1, 2, 3]));
   assert.match(plain, SWITCHED);

@@ -140,6 +140,15 @@ test("evidence, properties and the timeline lead to their events", async () => {
   await page.locator("main.world").waitFor();
 });
 
+test("an event in another encoding is not guessed at", async () => {
+  await showForm();
+  const buffer = Buffer.from('caf\xe9\n{"raft":"crash","node":"caf\xe9"}\n', "latin1");
+  await page.locator(".logs-file input").setInputFiles({ name: "old.log", mimeType: "text/plain", buffer });
+  assert.match(await page.locator("form.encoding").innerText(), /old\.log, line 2, is not text in UTF-8/);
+  await page.locator("form.encoding .primary").click();
+  await page.locator("quorum-trace", { hasText: "café" }).waitFor();
+});
+
 test("a trace may be pasted, dropped, compressed, in UTF-16, or mixed with other output", async () => {
   const text = sample("forgotten-vote");
   const expected = await open({ pasted: text });

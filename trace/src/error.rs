@@ -14,9 +14,17 @@ pub enum Error {
         /// A message that names the expected and the actual value.
         reason: String,
     },
+    /// An event is not text in UTF-8, or in UTF-16 after a byte order mark.
+    #[error("{file}:{line}: the event is not valid text; save the file as UTF-8")]
+    NotText {
+        /// The file's name.
+        file: String,
+        /// The line number, starting at 1.
+        line: usize,
+    },
     /// No line is an event.
     #[error(
-        "the trace has no events: no line of UTF-8 or UTF-16 is a JSON object with the key \"raft\", in lower case and not inside a JSON string"
+        "the trace has no events: no line is a JSON object with the key \"raft\", in lower case and not inside a JSON string"
     )]
     Empty,
     /// The trace exceeds a limit.
@@ -33,7 +41,7 @@ impl Error {
     /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
-            Self::InvalidLine { .. } => "invalid_trace",
+            Self::InvalidLine { .. } | Self::NotText { .. } => "invalid_trace",
             Self::Empty => "empty_trace",
             Self::TooLarge { .. } => "trace_too_large",
         }
@@ -42,7 +50,7 @@ impl Error {
     /// Returns the file's name and the line number, if the error concerns one line.
     pub fn location(&self) -> Option<(&str, usize)> {
         match self {
-            Self::InvalidLine { file, line, .. } => Some((file, *line)),
+            Self::InvalidLine { file, line, .. } | Self::NotText { file, line } => Some((file, *line)),
             Self::Empty | Self::TooLarge { .. } => None,
         }
     }

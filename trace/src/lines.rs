@@ -1,8 +1,6 @@
 //! Finds the events in a program's output.
 
-use std::borrow::Cow;
-
-use memchr::{memchr_iter, memmem, memrchr};
+use memchr::{memchr, memchr_iter, memmem, memrchr};
 use serde_json::{Deserializer, Map, Value};
 
 use crate::MAX_LINE_BYTES;
@@ -13,17 +11,14 @@ pub(crate) type Object<'a> = (Map<String, Value>, &'a [u8]);
 /// Copying from a web page may put this in place of each space.
 const NO_BREAK_SPACE: &[u8] = "\u{a0}".as_bytes();
 
-/// Returns a file as UTF-8. Windows PowerShell redirects output as UTF-16.
-pub(crate) fn to_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
-    let (rest, unit): (_, fn([u8; 2]) -> u16) = match bytes {
-        [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
-        [1..=0xff, 0, 1..=0xff, 0, ..] => (bytes, u16::from_le_bytes),
-        [0, 1..=0xff, 0, 1..=0xff, ..] => (bytes, u16::from_be_bytes),
-        _ => return Cow::Borrowed(bytes),
-    };
-    let units: Vec<u16> = rest.as_chunks().0.iter().copied().map(unit).collect();
-    Cow::Owned(String::from_utf16_lossy(&units).into_bytes())
+/// The key that marks an event, as it looks when UTF-16 without a byte order mark is read as UTF-8.
+const WIDE_MARKER: &[u8] = b"\"\0r\0a\0f\0t\0\"";
+
+/// Why a line cannot be read.
+pub(crate) enum Fault {
+    /// An event has bytes that are invalid in the file's encoding, which decoding has replaced with NUL.
+    NotText,
+    Invalid(String),
 }
 
 /// Splits text into lines, which keep their line feed.
@@ -53,11 +48,18 @@ impl Scanner {
     /// Returns the events of a line. There are several if threads printed at the same time.
     ///
     /// A file's first line may lack its start, and an unterminated line its end: a partial trace is cut anywhere.
-    pub(crate) fn objects<'a>(&self, line: &'a [u8], number: usize) -> Result<Vec<Object<'a>>, String> {
+    pub(crate) fn objects<'a>(&self, line: &'a [u8], number: usize) -> Result<Vec<Object<'a>>, Fault> {
+        // The end of a file may be in the middle of a character.
+        let line = line.strip_suffix(b"\0").unwrap_or(line);
         let (mut objects, mut rest) = (Vec::new(), line);
+        if memchr(0, line).is_some() && memmem::find(line, WIDE_MARKER).is_some() {
+            return Err(Fault::NotText);
+        }
         while let Some(marker) = self.markers(rest).next() {
             if line.len() > MAX_LINE_BYTES {
-                return Err(format!("the line is longer than {MAX_LINE_BYTES} bytes"));
+                return Err(Fault::Invalid(format!(
+                    "the line is longer than {MAX_LINE_BYTES} bytes"
+                )));
             }
             // Parses every object that starts before the marker, so that the search for it is not repeated.
             let mut end = 0;
@@ -66,7 +68,9 @@ impl Scanner {
                 let Some(start) = braces.find(|start| starts_string(&rest[start + 1..])) else {
                     return match number {
                         1 => Ok(objects),
-                        _ => Err("invalid JSON: expected { before the key \"raft\"".to_owned()),
+                        _ => Err(Fault::Invalid(
+                            "invalid JSON: expected { before the key \"raft\"".to_owned(),
+                        )),
                     };
                 };
                 let mut values = Deserializer::from_slice(&rest[start..]).into_iter::<Map<String, Value>>();
@@ -78,7 +82,10 @@ impl Scanner {
                             end = restart;
                             break;
                         }
-                        None => return Err(describe(&error, line)),
+                        None if rest.get(start + error.column().saturating_sub(1)) == Some(&0) => {
+                            return Err(Fault::NotText);
+                        }
+                        None => return Err(Fault::Invalid(describe(&error, line))),
                     },
                 };
                 end = start + values.byte_offset();

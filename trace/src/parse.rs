@@ -2,10 +2,11 @@
 
 use std::collections::HashMap;
 
+use quorate_text::text::{Encoding, decode_marked};
 use serde_json::{Map, Value};
 
 use crate::event::{Change, Message, Record, Role, Symbol, shorten};
-use crate::lines::{self, Object, Scanner};
+use crate::lines::{self, Fault, Object, Scanner};
 use crate::{Error, MAX_BYTES, MAX_EVENTS, MAX_NODES};
 
 /// The largest term or index. JavaScript represents every integer up to it exactly.
@@ -36,7 +37,11 @@ impl Parsed {
             .map(|(_, bytes)| bytes.len())
             .fold(0, usize::saturating_add);
         check_size(size)?;
-        let texts: Vec<_> = files.iter().map(|(_, bytes)| lines::to_utf8(bytes)).collect();
+        let texts = Vec::from_iter(
+            files
+                .iter()
+                .map(|(_, bytes)| decode_marked(bytes, Encoding::default()).into_bytes()),
+        );
         let scanner = Scanner::new();
         let markers = texts.iter().flat_map(|text| scanner.markers(text));
         limit(markers.take(MAX_EVENTS + 1).count(), MAX_EVENTS, "events")?;
@@ -49,7 +54,13 @@ impl Parsed {
                     line,
                     reason,
                 };
-                let objects = scanner.objects(text, line).map_err(invalid)?;
+                let objects = scanner.objects(text, line).map_err(|fault| match fault {
+                    Fault::NotText => Error::NotText {
+                        file: (*name).to_owned(),
+                        line,
+                    },
+                    Fault::Invalid(reason) => invalid(reason),
+                })?;
                 parsed.skipped_lines += usize::from(objects.is_empty() && !text.trim_ascii().is_empty());
                 for object in objects {
                     parsed.push(object, file, line).map_err(invalid)?;

@@ -317,18 +317,37 @@ fn other_output_and_encodings_are_accepted() {
         "{\"raft\":\"append\",\"node\":1,\"ind",
     );
     let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for bytes in [
-        text.as_bytes(),
-        &utf16,
-        &utf16[2..],
-        &[b"\xfe binary\n", text.as_bytes()].concat(),
-    ] {
+    for bytes in [text.as_bytes(), &utf16, &[b"\xfe binary\n", text.as_bytes()].concat()] {
         let report = parse(bytes).unwrap().check();
         assert_eq!((report.ok, report.events), (true, 3));
         assert_eq!(report.nodes, ["1", "é"]);
     }
     assert_eq!(parse(text).unwrap().check().skipped_lines, 3);
     assert!(parse(format!("de\":1,\"raft\":\"crash\"}}\n{}", lines("1 crash"))).is_ok());
+}
+
+#[test]
+fn an_event_that_is_no_text_is_refused_with_its_line() {
+    let good = "{\"raft\":\"crash\",\"node\":\"\u{fffd}\"}\n";
+    let unmarked: Vec<u8> = format!("start\n{good}")
+        .encode_utf16()
+        .flat_map(u16::to_le_bytes)
+        .collect();
+    let regional = [good.as_bytes(), b"{\"raft\":\"crash\",\"node\":\"caf\xe9\"}\n"].concat();
+    for bytes in [unmarked, regional] {
+        let error = Trace::parse(&[("a", good.as_bytes()), ("b", &bytes)]).err().unwrap();
+        assert_eq!(
+            error.to_string(),
+            "b:2: the event is not valid text; save the file as UTF-8"
+        );
+        assert_eq!((error.code(), error.location()), ("invalid_trace", Some(("b", 2))));
+    }
+}
+
+#[test]
+fn invalid_bytes_outside_events_are_harmless() {
+    let bytes = b"\xe9 {\"raft\":\"crash\",\"node\":\"\xef\xbf\xbd\"} \xff\n{\"raft\":\"crash\",\"node\":\"\xc3";
+    assert_eq!(parse(bytes).unwrap().check().nodes, ["\u{fffd}"]);
 }
 
 #[test]

@@ -1,31 +1,74 @@
-/** Decodes a user's file, whatever editor saved it. */
+/** Turns a user's file into text, and asks for its encoding if it is in another one. */
+import { html } from "lit";
+import wasm from "quorate/trace.wasm?url";
+import { decodeText, init } from "quorate/trace/slim";
+import type { Screen } from "./screen.js";
 import { texts } from "./texts.js";
+import { compile } from "./wasm.js";
 
-export const guessed = texts(
+const words = texts(
   {
-    notice: (encoding: string) =>
-      `This file is not in UTF-8, and was read as ${encoding}. If its text looks wrong, save it as UTF-8.`,
+    title: (file: string, line: number, encoding: string) => `${file}, line ${String(line)}, is not text in ${encoding}`,
+    remedy: "Save the file as UTF-8, or choose the encoding that it was saved in.",
+    encoding: "Encoding",
+    open: "Open",
+    close: "Close",
   },
-  { notice: (encoding) => `这个文件不是 UTF-8 编码，已按 ${encoding} 读取。如果文字不对，请另存为 UTF-8。` },
+  {
+    title: (file, line, encoding) => `${file} 的第 ${String(line)} 行不是 ${encoding} 编码的文本`,
+    remedy: "请将文件另存为 UTF-8，或选择它保存时所用的编码。",
+    encoding: "编码",
+    open: "打开",
+    close: "关闭",
+  },
 );
 
-/** Reads UTF-8, UTF-16, GBK or Windows-1252. CR line ends become LF. */
-export function decode(bytes: Uint8Array, onGuess: (encoding: string) => void): string {
-  const encoding = encodingOf(bytes);
-  if (!encoding.startsWith("utf")) onGuess(encoding);
-  const text = new TextDecoder(encoding).decode(bytes);
+const ENCODINGS = [
+  ...["Windows-1252", "GBK", "Big5", "Shift_JIS", "EUC-JP", "EUC-KR", "KOI8-R", "Macintosh", "UTF-16LE", "UTF-16BE"],
+  ...["1250", "1251", "1253", "1254", "1255", "1256", "1257", "1258", "874"].map((page) => `Windows-${page}`),
+];
+
+/** Stands for each invalid byte in a decoded text. */
+export const INVALID = "\0";
+
+let compiled: WebAssembly.Module | undefined;
+
+/** Starts the module that decodes files and checks traces. */
+export async function startChecker(): Promise<void> {
+  compiled ??= await compile(wasm);
+  await init(compiled);
+}
+
+/** Decodes a file as the command does. CR line ends become LF. */
+export async function decode(bytes: Uint8Array, encoding: string): Promise<string> {
+  await startChecker();
+  const text = decodeText(bytes, encoding);
   return text.includes("\n") ? text : text.replaceAll("\r", "\n");
 }
 
-function encodingOf(bytes: Uint8Array): string {
-  if (bytes[0] === 0xff || bytes[0] === 0xfe) return bytes[0] === 0xff ? "utf-16le" : "utf-16be";
-  if (bytes[0] === 0 && bytes[2] === 0) return "utf-16be";
-  if (bytes[1] === 0 && bytes[3] === 0) return "utf-16le";
-  const sample = bytes.subarray(0, 1 << 20);
-  const count = (encoding: string, letters: RegExp) =>
-    new TextDecoder(encoding).decode(sample).match(letters)?.length ?? 0;
-  // A log may have a few bad bytes. GBK forms valid sequences by chance, but seldom one of three bytes.
-  if (count("utf-8", /\ufffd/g) <= count("utf-8", /[\u0800-\ufffc]/g)) return "utf-8";
-  // Chinese characters come in runs, and accented letters alone.
-  return count("windows-1252", /\P{ASCII}{4}/gu) > count("gbk", /\ufffd/g) ? "GBK" : "Windows-1252";
+/** Returns the screen for a line that is no text in `encoding`. It opens `files` again in the one that the user chooses. */
+export function encodingForm(files: readonly File[], encoding: string, file: string, line: number): Screen {
+  return (host) => {
+    const say = words(host.language);
+    const submit = (event: SubmitEvent): void => {
+      event.preventDefault();
+      host.open(files, new FormData(event.target as HTMLFormElement).get("encoding") as string);
+    };
+    return html`<main>
+      <form class="panel encoding" @submit=${submit}>
+        <h2 role="alert">${say.title(file, line, encoding)}</h2>
+        <p>${say.remedy}</p>
+        <div class="buttons">
+          <label>
+            ${say.encoding}
+            <select name="encoding">
+              ${ENCODINGS.map((name) => html`<option>${name}</option>`)}
+            </select>
+          </label>
+          <button class="primary">${say.open}</button>
+          <button type="button" @click=${host.close.bind(host)}>${say.close}</button>
+        </div>
+      </form>
+    </main>`;
+  };
 }

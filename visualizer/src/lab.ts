@@ -552,16 +552,16 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
     if (event.type === "drop") void this.openFiles([...event.dataTransfer.files]);
   };
 
-  /** Opens what was saved: a run, or the logs of real servers. */
-  async openFiles(files: readonly File[]): Promise<void> {
+  /** Opens what was saved: a run, a Raft trace, or the logs of real servers. Files without a byte order mark are in `encoding`, by default UTF-8. */
+  async openFiles(files: readonly File[], encoding?: string): Promise<void> {
     const isLatest = this.#claim();
     try {
       const { openFiles } = await import("./logs/open.js");
-      const opened = await openFiles(files, this.#language, (notice) => this.#header.say(notice));
+      const opened = await openFiles(files, this.#language, encoding);
       if (!isLatest()) return;
       if (typeof opened === "string") return await this.load(opened);
       this.#leave();
-      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), open: (files) => void this.openFiles(files), refresh: () => this.#refresh() });
+      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), open: (files, named) => void this.openFiles(files, named), refresh: () => this.#refresh() });
       this.#refresh();
     } catch (error) {
       this.#fail(error);

@@ -33,7 +33,7 @@ export async function toLink({ view, tour, script, bytes, at, step }: Linked): P
   if (bytes) return `#${new URLSearchParams({ [bytes.reads]: bytes.text })}${time}`;
   if (view) return `#view=${view}`;
   if (tour) return `#tour=${tour}${time}`;
-  return `#run=${encode(await through(new CompressionStream("deflate-raw"), new TextEncoder().encode(script)))}${time}`;
+  return `#run=${(await through(new CompressionStream("deflate-raw"), new TextEncoder().encode(script))).toBase64({ alphabet: "base64url", omitPadding: true })}${time}`;
 }
 
 /** The field that marks an address as that of a frame. */
@@ -62,7 +62,7 @@ export async function fromLink(hash: string): Promise<Linked | undefined> {
   const run = fields.get("run");
   if (!run) return undefined;
   try {
-    const script = new TextDecoder("utf-8", { fatal: true }).decode(await through(new DecompressionStream("deflate-raw"), decode(run)));
+    const script = new TextDecoder("utf-8", { fatal: true }).decode(await through(new DecompressionStream("deflate-raw"), Uint8Array.fromBase64(run, { alphabet: "base64url" })));
     return isRun(script) ? { script, at, step, isWorkbench } : undefined;
   } catch {
     return undefined;
@@ -96,12 +96,4 @@ async function through(stream: GenericTransformStream, bytes: Uint8Array<ArrayBu
   const whole = new Uint8Array(length);
   parts.reduce((at, part) => (whole.set(part, at), at + part.length), 0);
   return whole;
-}
-
-function encode(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
-}
-
-function decode(text: string): Uint8Array<ArrayBuffer> {
-  return Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
 }

@@ -8,7 +8,7 @@ export interface Host {
   /** Returns to the simulated world. */
   close(): void;
   /** Opens files as if the user had picked them. Without files, shows the form for pasting text. */
-  open(files: readonly File[]): void;
+  open(files: readonly File[], encoding?: string): void;
   /** Renders the screen again. */
   refresh(): void;
 }

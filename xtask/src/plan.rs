@@ -1,4 +1,4 @@
-//! Runs steps in parallel lanes. A failed step's command and output are shown in full.
+//! Runs steps in parallel lanes, and then the serial ones. A failed step's command and output are shown in full.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Condvar, LazyLock, Mutex, MutexGuard, PoisonError};
@@ -15,7 +15,7 @@ use crate::step::{Language, Step, Work};
 use crate::steps::packages::absolute;
 use crate::table::Table;
 
-/// The limit on concurrent CPU-bound steps, and separately on concurrent real-time steps.
+/// The limit on concurrent steps.
 static LANES: LazyLock<usize> = LazyLock::new(|| cores() + 1);
 
 /// The timeout for installing one tool.
@@ -200,11 +200,11 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     let order: Vec<&'static str> = steps.iter().map(|step| step.name).collect();
     let queue = Queue {
         state: Mutex::new(State {
-            before_last: steps.iter().filter(|step| !step.runs_last).count(),
             waiting: steps,
             busy: Vec::new(),
             done: Vec::new(),
-            running: [0; 2],
+            running: 0,
+            is_serial_running: false,
         }),
         changed: Condvar::new(),
     };
@@ -213,7 +213,7 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
         let missing = provide_tools(&queue.lock().waiting, &board);
         // If a lane panics, steps that have not started stay in the queue and are not reported as passed.
         let _ = thread::scope(|lanes| {
-            let lanes: Vec<_> = (0..2 * *LANES)
+            let lanes: Vec<_> = (0..*LANES)
                 .map(|_| lanes.spawn(|| lane(&queue, &board, &missing)))
                 .collect();
             lanes.into_iter().try_for_each(|lane| lane.join())
@@ -235,13 +235,11 @@ struct Queue {
 
 struct State {
     waiting: Vec<Step>,
-    /// The number of steps that end before any that [runs last](Step::runs_last) starts.
-    before_last: usize,
-    /// The exclusive resources that running steps hold.
+    /// The folders that running steps have locked.
     busy: Vec<&'static str>,
     done: Vec<Done>,
-    /// The number of running steps: CPU-bound, then real-time.
-    running: [usize; 2],
+    running: usize,
+    is_serial_running: bool,
 }
 
 impl Queue {
@@ -263,16 +261,21 @@ impl State {
 
     /// Removes and returns the first step that can start now.
     fn next(&mut self) -> Option<Step> {
-        let ended = |name: &str| self.done.iter().any(|done| done.name == name);
-        let free = |step: &Step| {
-            self.running[usize::from(step.in_real_time)] < *LANES
-                && (!step.runs_last || self.done.len() >= self.before_last)
-                && step.exclusive.is_none_or(|resource| !self.busy.contains(&resource))
+        if self.is_serial_running {
+            return None;
+        }
+        let ended = |name: &&str| self.done.iter().any(|done| done.name == *name);
+        let is_ready =
+            |step: &Step| step.after.iter().all(ended) && step.locks.is_none_or(|folder| !self.busy.contains(&folder));
+        let first = |is_serial| {
+            self.waiting
+                .iter()
+                .position(|step| step.is_serial == is_serial && is_ready(step))
         };
-        let at = self
-            .waiting
-            .iter()
-            .position(|step| free(step) && step.after.iter().all(|name| ended(name)))?;
+        let at = match first(false) {
+            None if self.running == 0 => first(true)?,
+            parallel => parallel?,
+        };
         Some(self.waiting.remove(at))
     }
 
@@ -294,7 +297,7 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
     loop {
         let Some(step) = state.next() else {
             // With nothing running, no step can become ready: all are done, or the rest depend on unknown steps.
-            if state.running == [0; 2] {
+            if state.running == 0 {
                 queue.changed.notify_all();
                 return;
             }
@@ -309,13 +312,15 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
             board.log(step.name, &format!("SKIPPED: {reason}"));
             skipped(&step, reason)
         } else {
-            state.running[usize::from(step.in_real_time)] += 1;
-            state.busy.extend(step.exclusive);
+            state.running += 1;
+            state.is_serial_running = step.is_serial;
+            state.busy.extend(step.locks);
             drop(state);
             let done = board.track(step.name, || perform(&step, board));
             state = queue.lock();
-            state.running[usize::from(step.in_real_time)] -= 1;
-            state.busy.retain(|resource| Some(*resource) != step.exclusive);
+            state.running -= 1;
+            state.is_serial_running = false;
+            state.busy.retain(|folder| Some(*folder) != step.locks);
             done
         };
         state.done.push(done);
@@ -401,14 +406,6 @@ fn perform(step: &Step, board: &Board) -> Done {
                     cmd.env("QUORATE_REDIS_PORT", server.port.to_string())
                         .env("QUORATE_CUT_PORT", cut.to_string())
                 });
-                // Compile at low priority: a server that gets no CPU for a second is considered down.
-                let cmd = if step.is_background {
-                    cmd.nice(19)
-                } else if step.exclusive.is_some() && !step.keeps_priority {
-                    cmd.nice(10)
-                } else {
-                    cmd
-                };
                 last_command = format!("$ {cmd}");
                 board.command(step.name, &last_command);
                 exec(&cmd, deadline, &|line| board.note_output(step.name, line))
@@ -535,8 +532,8 @@ mod tests {
     }
 
     #[test]
-    fn steps_with_the_same_exclusive_resource_do_not_overlap() {
-        let nap = |name| step(name, "sleep 0.3").exclusive("resource");
+    fn steps_that_lock_the_same_folder_do_not_overlap() {
+        let nap = |name| step(name, "sleep 0.3").locking("resource");
         let start = Instant::now();
         let outcome = run(vec![nap("a"), nap("b")], Progress::Stderr);
         assert!(outcome.succeeded());
@@ -544,14 +541,18 @@ mod tests {
     }
 
     #[test]
-    fn a_last_step_waits_for_the_others_even_if_they_fail() {
-        let file = std::env::temp_dir().join(format!("quorate-last-{}", std::process::id()));
+    fn serial_steps_run_alone_after_the_others_even_if_those_fail() {
+        let file = std::env::temp_dir().join(format!("quorate-serial-{}", std::process::id()));
         let shell = |name, line| step(name, "true").run(cmd("sh -c").arg(line).arg(file.display().to_string()));
         let steps = vec![
-            shell("last", r#"rm "$0""#).last(),
-            shell("first", r#"sleep 0.3; touch "$0"; false"#),
+            shell("second", r#"sleep 0.3; echo second >> "$0""#).serial(),
+            shell("third", r#"echo third >> "$0"; cat "$0"; rm "$0""#).serial(),
+            shell("first", r#"sleep 0.6; echo first > "$0"; false"#),
         ];
-        assert_eq!(names(&run(steps, Progress::Stderr), |done| done.good), ["last"]);
+        assert_eq!(
+            run(steps, Progress::Stderr).output("third"),
+            Some("first\nsecond\nthird\n")
+        );
     }
 
     #[test]
@@ -606,24 +607,6 @@ mod tests {
             "{output}"
         );
         assert_eq!(outcome.total(), Tally::FAILED);
-    }
-
-    #[test]
-    fn a_background_step_has_the_lowest_priority() {
-        let mut step = Step::build(Language::C, "late").run(cmd("sh -c").arg("ps -o nice= -p $$"));
-        step.is_background = true;
-        let outcome = run(vec![step], Progress::Stderr);
-        let niceness = outcome.output("late").and_then(|text| text.trim().parse::<u8>().ok());
-        assert!(niceness >= Some(19), "{niceness:?}");
-    }
-
-    #[test]
-    fn an_exclusive_step_can_keep_its_priority() {
-        let print = |name| Step::build(Language::C, name).run(cmd("sh -c").arg("ps -o nice= -p $$"));
-        let steps = vec![print("plain"), print("sweeps").exclusive("target").keeping_priority()];
-        let outcome = run(steps, Progress::Stderr);
-        assert!(outcome.output("plain").is_some());
-        assert_eq!(outcome.output("sweeps"), outcome.output("plain"));
     }
 
     #[test]

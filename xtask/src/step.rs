@@ -38,24 +38,17 @@ pub(crate) struct Step {
     pub(crate) name: &'static str,
     pub(crate) language: Language,
     pub(crate) after: Vec<&'static str>,
-    /// Whether it gets only the CPU time that other steps leave.
-    pub(crate) is_background: bool,
     pub(crate) needs: Vec<Tool>,
     /// Optional tools. If one is missing, the tests that need it report themselves as skipped.
     pub(crate) uses: Vec<Tool>,
-    /// A resource that only one step may use at a time, such as a target folder, where a second cargo would block on
-    /// the lock. Such steps usually compile, so they run at low priority unless they keep theirs.
-    pub(crate) exclusive: Option<&'static str>,
-    /// Whether it has the normal priority even if it is exclusive.
-    pub(crate) keeps_priority: bool,
-    /// Whether it mostly waits for servers or a browser. Such steps have lanes of their own.
-    pub(crate) in_real_time: bool,
+    /// A folder that it writes to, and that no other step may use meanwhile.
+    pub(crate) locks: Option<&'static str>,
+    /// Whether its result depends on the wall clock. Such steps run one at a time, when no other step can run.
+    pub(crate) is_serial: bool,
     /// Whether `cargo xtask interop` runs it, and `cargo xtask test` only by its name.
     pub(crate) is_interop: bool,
     /// Whether it runs samples of long sweeps. `cargo xtask interop` runs it again, with the full sweeps.
     pub(crate) is_sampled: bool,
-    /// Whether it waits for all steps without this flag, because their load would make it fail.
-    pub(crate) runs_last: bool,
     pub(crate) count: Count,
     /// The timeout, so that a hung step cannot block the run.
     pub(crate) limit: Duration,
@@ -76,15 +69,12 @@ impl Step {
             name,
             language,
             after: Vec::new(),
-            is_background: false,
             needs: Vec::new(),
             uses: Vec::new(),
-            exclusive: None,
-            keeps_priority: false,
-            in_real_time: false,
+            locks: None,
+            is_serial: false,
             is_interop: false,
             is_sampled: false,
-            runs_last: false,
             count,
             limit: LIMIT,
             live: false,
@@ -115,8 +105,8 @@ impl Step {
         self
     }
 
-    pub(crate) fn exclusive(mut self, resource: &'static str) -> Self {
-        self.exclusive = Some(resource);
+    pub(crate) fn locking(mut self, folder: &'static str) -> Self {
+        self.locks = Some(folder);
         self
     }
 
@@ -129,16 +119,11 @@ impl Step {
     pub(crate) fn live(mut self) -> Self {
         self.live = true;
         self.needs.push(Tool::Redis);
-        self.in_real_time()
+        self.serial()
     }
 
-    pub(crate) fn in_real_time(mut self) -> Self {
-        self.in_real_time = true;
-        self.keeping_priority()
-    }
-
-    pub(crate) fn keeping_priority(mut self) -> Self {
-        self.keeps_priority = true;
+    pub(crate) fn serial(mut self) -> Self {
+        self.is_serial = true;
         self
     }
 
@@ -153,17 +138,16 @@ impl Step {
     }
 
     /// Sets an environment variable for all its commands.
-    pub(crate) fn env(mut self, name: &str, value: &str) -> Self {
-        for work in &mut self.work {
-            if let Work::Run(cmd) = work {
-                *cmd = cmd.clone().env(name, value);
-            }
-        }
-        self
+    pub(crate) fn env(self, name: &str, value: &str) -> Self {
+        self.map_commands(|cmd| cmd.env(name, value))
     }
 
-    pub(crate) fn last(mut self) -> Self {
-        self.runs_last = true;
+    pub(crate) fn map_commands(mut self, change: impl Fn(Cmd) -> Cmd) -> Self {
+        for work in &mut self.work {
+            if let Work::Run(cmd) = work {
+                *cmd = change(cmd.clone());
+            }
+        }
         self
     }
 

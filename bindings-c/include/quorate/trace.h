@@ -22,7 +22,7 @@ typedef struct quorate_trace_file {
      */
     const char *name;
     /**
-     * Its content: UTF-8 or UTF-16.
+     * Its content: UTF-8, or UTF-16 with a byte order mark.
      */
     struct quorate_bytes content;
 } quorate_trace_file;

@@ -2,4 +2,3 @@
 export const STORM_SEEDS = 1000;
 export const COMMAND_STORM_SEEDS = 100;
 export const STORM_JOBS = 8;
-export const RUN_TIMEOUT_S = 300;

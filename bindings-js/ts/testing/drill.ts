@@ -126,17 +126,16 @@ async function perform(
   const selection = [system, incidents, skip].flat().join("\0");
   if (!ask(() => raw.drill_select(toInbox(selection), [incidents].flat().length))) throw simError();
   const names = shown<string[]>(() => undefined);
-  const workers = jobsOf(options, jobs ?? Infinity);
+  const workers = jobsOf({ ...settings, jobs, timeout }, Infinity);
   const probe = await runProbe(await Servers.start(system, settings), scenario, { timeout, strict });
-  const planned = names.flatMap((name) => {
-    const length = ask(() => raw.drill_runs(probe.raw, toInbox(name)));
-    return Array.from({ length }, (_, index) => ({ name, index }));
+  const planned = shown<[string, number][]>(() => {
+    raw.drill_schedule(probe.raw, toInbox(names.join("\0")));
   });
   const failures = new Map<string, Failure>();
   const waiting = planned.values();
   let done = 0;
   const work = async (): Promise<void> => {
-    for (const { name, index } of waiting) {
+    for (const [name, index] of waiting) {
       const servers = await Servers.start(system, settings);
       ask(() => {
         raw.drill_plan(probe.raw, servers.world.raw, toInbox(name), index);

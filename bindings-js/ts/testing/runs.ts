@@ -2,8 +2,7 @@
 import { emitWarning } from "node:process";
 import { ArgumentError, QuorateError } from "../error.js";
 import { raw } from "../sim/wasm.js";
-import { type Duration, MILLISECOND, SECOND, type World, shown } from "../sim/world.js";
-import { RUN_TIMEOUT_S } from "./defaults.js";
+import { type Duration, MILLISECOND, type World, shown } from "../sim/world.js";
 import { clearTimeout, readClock, setTimeout } from "./listener.js";
 import { type Scenario, type Servers, checkRun, microseconds } from "./servers.js";
 
@@ -35,17 +34,17 @@ export type Failure = { readonly error: unknown } | undefined;
  * @internal
  */
 export function jobsOf(
-  { ports, jobs, timeout }: RunLimits & { ports?: readonly number[]; jobs?: number },
+  { ports, jobs, timeout }: RunLimits & { ports?: readonly number[]; jobs?: number | undefined },
   usual: number,
 ): number {
   if (timeout !== undefined && typeof timeout !== "string")
     throw new ArgumentError(`timeout needs a unit, as in "30s", found ${String(timeout)}`);
-  if (timeout !== undefined) microseconds(timeout);
-  const hasFixedPorts = Array.isArray(ports) && ports.some(Boolean);
-  const count = jobs ?? (hasFixedPorts ? 1 : usual);
-  if (!(count >= 1)) throw new ArgumentError(`jobs must be at least 1, found ${String(count)}`);
-  if (hasFixedPorts && count > 1) throw new ArgumentError("runs on fixed ports need jobs to be 1");
-  return Math.floor(count);
+  const limit = timeout === undefined ? undefined : microseconds(timeout);
+  const count = shown<number | string>(() => {
+    raw.concurrent_runs(jobs, usual, Array.isArray(ports) && ports.some(Boolean), limit);
+  });
+  if (typeof count === "string") throw new ArgumentError(count);
+  return count;
 }
 
 /**
@@ -59,14 +58,13 @@ export async function runScenario(
   { timeout, strict = false }: RunLimits,
   faults = 0,
 ): Promise<Failure> {
-  const [start, limit] = [readClock(), microseconds(timeout ?? RUN_TIMEOUT_S * SECOND)];
+  const [start, limit] = [readClock(), timeout === undefined ? undefined : microseconds(timeout)];
   let timer: ReturnType<typeof setTimeout> | undefined;
   const hang = new Promise((_, reject) => {
     const check = (): void => {
-      const isLate = readClock() - start > limit / MILLISECOND;
-      const reason = isLate
-        ? `the scenario did not end within ${String(limit / SECOND)}s`
-        : timeout === undefined && optionalText(raw.drill_hang, servers.world);
+      const reason = shown<string | null>(() => {
+        raw.overdue_run(servers.world.raw, (readClock() - start) * MILLISECOND, limit);
+      });
       if (reason) reject(new Error(reason));
       else timer = setTimeout(check, POLL_MS);
     };

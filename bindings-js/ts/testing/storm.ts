@@ -3,7 +3,7 @@ import { stderr } from "node:process";
 import { ArgumentError } from "../error.js";
 import { checkCount } from "../instance.js";
 import type { Fault } from "../sim/guest.js";
-import { raw } from "../sim/wasm.js";
+import { raw, toInbox } from "../sim/wasm.js";
 import { MILLISECOND, type World, ask, shown } from "../sim/world.js";
 import { STORM_JOBS, STORM_SEEDS } from "./defaults.js";
 import { readClock } from "./listener.js";
@@ -73,7 +73,7 @@ export async function storm(
   const {
     seed: onlySeed,
     seeds = STORM_SEEDS,
-    jobs = STORM_JOBS,
+    jobs,
     progress = printProgress,
     summary,
     timeout,
@@ -81,10 +81,9 @@ export async function storm(
     incidents = false,
     ...settings
   } = options;
-  if (!(seeds >= 1 && jobs >= 1))
-    throw new ArgumentError(`seeds and jobs must be at least 1, found ${String(seeds)} and ${String(jobs)}`);
+  if (!(seeds >= 1)) throw new ArgumentError(`seeds must be at least 1, found ${String(seeds)}`);
   if (typeof incidents !== "boolean") throw new ArgumentError("a storm's option incidents must be true or false");
-  const [workers, limits, start] = [jobsOf(options, jobs), { timeout, strict }, readClock()];
+  const [workers, limits, start] = [jobsOf({ ...settings, jobs, timeout }, STORM_JOBS), { timeout, strict }, readClock()];
   const attempt = async (run: PlannedRun): Promise<Run> => {
     const servers = await Servers.start(system, { ...settings, seed: run.seed });
     for (const [after, action] of run.faults.flat()) servers.after(after, action);
@@ -144,10 +143,10 @@ function troubleOf({ seed, faults: planned, servers, failure }: Run, recurred: b
   const faults = shown<Fault[]>(() => {
     raw.applied_faults(servers.world.raw, planned.length);
   });
-  const remark = shown<string>(() => {
-    raw.search_remark(faults.length > 0, recurred);
+  const input = `${servers.report()}\0${String(error)}`;
+  const report = shown<string>(() => {
+    raw.storm_report(toInbox(input), seed, faults.length > 0, recurred);
   });
-  const report = `seed ${String(seed)}: ${String(error)}\n${remark}${servers.report()}\nrepeat it: storm(..., { seed: ${String(seed)} })`;
   return { seed, faults, error, script: servers.world.toScript(), report, recurred };
 }
 

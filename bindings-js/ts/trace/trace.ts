@@ -12,7 +12,7 @@ import { instance, raw } from "./wasm.js";
 export interface TraceFile {
   /** The name by which reports and errors refer to it. */
   readonly name: string;
-  /** Its content. Bytes are UTF-8 or UTF-16. */
+  /** Its content. Bytes are UTF-8, or UTF-16 with a byte order mark. */
   readonly text: string | Uint8Array;
 }
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from _collections_abc import Mapping, Sequence
 
-from ._lazy import DeferredTyping
+from ._lazy import DeferredTyping, keep_first_copy
 from ._pickles import publish
 
 TYPE_CHECKING = False
@@ -679,3 +679,5 @@ publish("quorate.sentinel", [SentinelError, *SentinelError.__subclasses__()])
 publish("quorate.sentinel.discovery", [DiscoveryFailed, *DiscoveryFailed.__subclasses__()])
 publish("quorate.sim", [SimError])
 publish("quorate.trace", [TraceError])
+
+keep_first_copy(__name__)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 
 from ._pickles import publish
+from ._lazy import keep_first_copy
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -32,3 +33,5 @@ It is a falsy singleton. Test for it with ``is``, because `None`, `0` and empty 
 """
 
 publish("quorate.resp", [NeedMore])
+
+keep_first_copy(__name__)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from _collections_abc import Iterable
 
-from ._lazy import DeferredTyping
+from ._lazy import DeferredTyping, keep_first_copy
 from ._pickles import own_classes, publish
 
 TYPE_CHECKING = False
@@ -177,3 +177,5 @@ class Request(list[bytes]):
 
 
 publish("quorate.resp", own_classes(globals()))
+
+keep_first_copy(__name__)

@@ -21,7 +21,7 @@ import time
 import weakref
 from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
-from types import EllipsisType, TracebackType
+from types import TracebackType
 from typing import TYPE_CHECKING, Any, Generic, Literal, Self, overload
 
 from ._commands.arguments import Argument, Arguments, one_or_many
@@ -32,7 +32,6 @@ from ._commands.builders import run_blocking_transaction
 from ._commands.generated.blocking import BlockingCommands, PortedCommands
 from ._commands.replies import info_by_node
 from ._drivers.base import Driver, Operation, SessionState, check_seconds, closed_error, node_names
-from ._drivers.constants import LOCK_RETRY_MS
 from ._drivers.dispatcher import Call, Dispatcher, no_operation
 from ._drivers.endpoint import AddressMap
 from ._drivers.keywords import connect_arguments
@@ -40,6 +39,7 @@ from ._drivers.messages import Channel, Item, MessageQueue, channel_list, ended_
 from ._drivers.observable import Observable
 from ._drivers.provider import Provider, is_async
 from ._drivers.settings import Settings
+from ._drivers.shared_methods import SharedMethods
 from ._errors import ClientError, ReplyError
 from ._lazy import on_first_use
 from ._lock import BlockingLock as RedisLock
@@ -144,10 +144,13 @@ def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> Por
     return PortedRedis(**connect_arguments(url, decode_responses, options))
 
 
-class Redis(BlockingCommands[String], Observable):
+class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]], Script, RedisLock]):
     """A client, as `connect` returns it. In a forked child it opens new connections, with the same login."""
 
+    _plain_batch = Batch
     _batch: type[Batch[Any]] = Batch
+    _script = Script
+    _lock = RedisLock
 
     def __init__(
         self,
@@ -188,58 +191,6 @@ class Redis(BlockingCommands[String], Observable):
         if self._tracer is not None:
             return self._execute(Driver.submit, argv)
         return self._dispatcher().execute(Call(Driver.submit, argv))
-
-    @overload
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = False) -> list[Any]: ...
-    @overload
-    def pipeline(self, *, transaction: bool = False) -> Batch[list[Any]]: ...
-    def pipeline(
-        self, commands: Iterable[Iterable[str | bytes | float]] | EllipsisType = ..., *, transaction: bool = False
-    ) -> Any:
-        """Sends commands in one write, and returns their replies and error replies in order.
-
-        If one gets no reply, the remaining ones are cancelled and its `ClientError` is raised. Without `commands`, returns a
-        `Batch` that collects them. Unlike redis-py's pipeline, it is a `transaction` only on request.
-        """
-        if transaction:
-            return self.transaction() if commands is ... else self.transaction(commands)
-        if commands is ...:
-            return Batch(self.pipeline)
-        return self._execute(Driver.submit_pipeline, [list(argv) for argv in commands])
-
-    @overload
-    def transaction(self, commands: Iterable[Iterable[str | bytes | float]]) -> list[Any]: ...
-    @overload
-    def transaction(self) -> Batch[list[Any]]: ...
-    def transaction(self, commands: Iterable[Iterable[str | bytes | float]] | EllipsisType = ...) -> Any:
-        """Runs commands between ``MULTI`` and ``EXEC``, which it adds, and returns their replies and error replies.
-
-        Without `commands`, returns a `Batch` that collects them.
-        """
-        if commands is ...:
-            return self._batch(self.transaction)
-        return self._execute(Driver.submit_transaction, [list(argv) for argv in commands])
-
-    def register_script(self, script: str | bytes) -> Script:
-        """Returns an object that runs a Lua script, also after ``SCRIPT FLUSH``, a restart or a failover."""
-        return Script(self, script)
-
-    def lock(
-        self,
-        name: str | bytes,
-        timeout: float | None = None,
-        sleep: float = LOCK_RETRY_MS / 1000,
-        blocking: bool = True,
-        blocking_timeout: float | None = None,
-        *,
-        thread_local: bool = True,
-    ) -> RedisLock:
-        """Returns a lock in the key `name`, which expires `timeout` seconds after it is taken. Without that, it never does.
-
-        If `blocking`, taking it tries every `sleep` seconds, for up to `blocking_timeout`. With `thread_local`, only the
-        thread that took it can release it. **A failover can give it two holders**: see `RedisLock`.
-        """
-        return RedisLock(self, name, timeout, sleep, blocking, blocking_timeout, thread_local)
 
     def info(self, section: Argument | None = None, *args: Argument) -> dict[str, Any]:
         """Returns a server's statistics and settings. For a cluster, returns those of each primary by its address."""
@@ -350,6 +301,9 @@ class Redis(BlockingCommands[String], Observable):
             call.operation = trace.submit
             trace.result = self._dispatcher().find(driver).execute(call)
             return trace.result
+
+    def _execute_all(self, operation: Operation, commands: Iterable[Iterable[str | bytes | float]]) -> Any:
+        return self._execute(operation, [list(argv) for argv in commands])
 
     def _session(self, state: SessionState) -> Session[String]:
         return Session(self, state)

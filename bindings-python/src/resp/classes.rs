@@ -8,7 +8,7 @@ use pyo3::types::{PyList, PyType};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::resp;
 
-use crate::data::{load, typed_result};
+use crate::data::typed_result;
 use crate::error;
 
 /// The classes for values that have no matching built-in type.
@@ -27,13 +27,13 @@ impl Classes {
     pub(super) fn get(py: Python<'_>) -> PyResult<&Self> {
         static CLASSES: PyOnceLock<Classes> = PyOnceLock::new();
         cached(py, &CLASSES, |py| {
-            let replies = load(py, "quorate._replies")?;
+            let replies = py.import("quorate._replies")?;
             Ok(Self {
                 pairs: class(&replies, "Pairs")?,
                 push: class(&replies, "Push")?,
                 verbatim: class(&replies, "Verbatim")?,
                 verbatim_str: class(&replies, "VerbatimStr")?,
-                reply_error: class(&load(py, "quorate._errors")?, "ReplyError")?,
+                reply_error: class(py.import("quorate._errors")?.as_any(), "ReplyError")?,
                 request: class(&replies, "Request")?,
             })
         })
@@ -54,7 +54,7 @@ impl RareClasses {
     pub(super) fn get(py: Python<'_>) -> PyResult<&Self> {
         static CLASSES: PyOnceLock<RareClasses> = PyOnceLock::new();
         cached(py, &CLASSES, |py| {
-            let values = load(py, "quorate._records.resp")?;
+            let values = py.import("quorate._records.resp")?;
             Ok(Self {
                 attributed: class(&values, "Attributed")?,
                 limits: class(&values, "Limits")?,
@@ -94,7 +94,7 @@ pub(super) fn load_reply_classes(py: Python<'_>, has_attributes: bool) -> PyResu
 pub(super) fn need_more(py: Python<'_>) -> PyResult<Bound<'_, PyAny>> {
     static VALUE: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
     let value = cached(py, &VALUE, |py| {
-        Ok(load(py, "quorate._need_more")?.getattr("NEED_MORE")?.unbind())
+        Ok(py.import("quorate._need_more")?.getattr("NEED_MORE")?.unbind())
     })?;
     Ok(value.bind(py).clone())
 }

@@ -28,7 +28,7 @@ type Files = HashMap<String, (&'static str, Bytes)>;
 
 pub(crate) async fn lab(arguments: Lab, installed: Option<PathBuf>, mut signals: Signals) -> Result<Exit, Error> {
     // A wrong file or port is reported before the build.
-    let opened = Opened::read(&arguments.files)?;
+    let opened = Opened::read(&arguments.files, arguments.encoding)?;
     let bind = |port| http::bind(SocketAddr::new(arguments.host, port));
     let (listener, port) = match (arguments.port, bind(arguments.port.unwrap_or(USUAL_PORT)).await) {
         (None, Err(_)) => bind(0).await?,

@@ -6,6 +6,7 @@ use std::time::SystemTime;
 use std::{fs, io};
 
 use hyper::body::Bytes;
+use quorate::text::Encoding;
 
 use crate::error::Error;
 
@@ -28,7 +29,7 @@ const OPENER: &str = r#"<script>
     try {
       const names = await (await fetch("opened")).json();
       const load = async (name, index) => new File([await (await fetch(`opened/${index}`)).blob()], name);
-      await target.openFiles(await Promise.all(names.map(load)));
+      await target.openFiles(await Promise.all(names.map(load)), "ENCODING");
     } finally {
       bar.remove();
       target.style.opacity = "";
@@ -36,13 +37,19 @@ const OPENER: &str = r#"<script>
   }, { once: true });
 </script></body>"#;
 
-pub(super) struct Opened(Vec<File>);
+pub(super) struct Opened {
+    files: Vec<File>,
+    encoding: Encoding,
+}
 
 impl Opened {
-    pub(super) fn read(paths: &[PathBuf]) -> Result<Self, Error> {
-        let mut opened = Self(Vec::new());
+    pub(super) fn read(paths: &[PathBuf], encoding: Encoding) -> Result<Self, Error> {
+        let mut opened = Self {
+            files: Vec::new(),
+            encoding,
+        };
         for path in paths {
-            opened.0.push(File::read(path, opened.room())?);
+            opened.files.push(File::read(path, opened.room())?);
         }
         Ok(opened)
     }
@@ -50,36 +57,39 @@ impl Opened {
     /// Reads the files that have changed, and returns the Lab's page with a script that opens all of them. A file that
     /// can no longer be read keeps its content, and the reason is printed.
     pub(super) fn refresh(&mut self, page: &Bytes) -> Bytes {
-        if self.0.is_empty() {
+        if self.files.is_empty() {
             return page.clone();
         }
-        for index in 0..self.0.len() {
-            let file = &self.0[index];
+        for index in 0..self.files.len() {
+            let file = &self.files[index];
             if file.stamp.is_some() && file.stamp != stamp(&file.path) {
                 match File::read(&file.path, self.room() + file.bytes.len() as u64) {
-                    Ok(file) => self.0[index] = file,
+                    Ok(file) => self.files[index] = file,
                     Err(error) => crate::eprint(&format!("quorate: {error}")),
                 }
             }
         }
-        let digest = digest(Vec::from_iter(self.0.iter().map(|file| file.digest)));
-        let opener = OPENER.replace("DIGEST", &digest.to_string());
+        let encoding = self.encoding.to_string();
+        let digest = digest((Vec::from_iter(self.files.iter().map(|file| file.digest)), &encoding));
+        let opener = OPENER
+            .replace("DIGEST", &digest.to_string())
+            .replace("ENCODING", &encoding);
         String::from_utf8_lossy(page).replace("</body>", &opener).into()
     }
 
     /// Returns the content type and body for `/opened`, which lists the names, or for `/opened/INDEX`.
     pub(super) fn get(&self, path: &str) -> Option<(&'static str, Bytes)> {
         if path == "/opened" {
-            let names = self.0.iter().map(|file| file.path.file_name().unwrap_or_default());
+            let names = self.files.iter().map(|file| file.path.file_name().unwrap_or_default());
             let names = Vec::from_iter(names.map(|name| name.to_string_lossy()));
             return Some(("application/json", serde_json::to_vec(&names).ok()?.into()));
         }
         let index: usize = path.strip_prefix("/opened/")?.parse().ok()?;
-        Some(("application/octet-stream", self.0.get(index)?.bytes.clone()))
+        Some(("application/octet-stream", self.files.get(index)?.bytes.clone()))
     }
 
     fn room(&self) -> u64 {
-        MAX_BYTES - self.0.iter().map(|file| file.bytes.len() as u64).sum::<u64>()
+        MAX_BYTES - self.files.iter().map(|file| file.bytes.len() as u64).sum::<u64>()
     }
 }
 

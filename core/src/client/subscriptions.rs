@@ -392,7 +392,9 @@ impl Subscriptions {
         };
         let text = reply.as_bytes().unwrap_or_default();
         self.are_members_hidden = text.starts_with(b"NOPERM");
-        if let Ok(view) = SlotMap::from_nodes(text, &cx.connections[index].address) {
+        if let Ok(text) = str::from_utf8(text)
+            && let Ok(view) = SlotMap::from_nodes_text(text, &cx.connections[index].address)
+        {
             let is_primary = |node: &&ClusterNode| node.role == NodeRole::Primary && node.health == Health::Online;
             self.unlisted = view.nodes().iter().filter(is_primary).cloned().collect();
             self.follow_primaries(cx);

@@ -111,6 +111,12 @@ impl Drill {
         }
     }
 
+    /// Returns the runs of these incidents, in order, each as the arguments of [`plan_run`](Self::plan_run).
+    pub fn schedule<'a>(&self, incidents: impl IntoIterator<Item = &'a str>) -> Vec<(&'a str, usize)> {
+        let runs = |incident| (0..self.runs(incident)).map(move |index| (incident, index));
+        incidents.into_iter().flat_map(runs).collect()
+    }
+
     /// Plans an incident's first [run](Self::runs) in a world that [has started](World::start_system).
     ///
     /// # Errors

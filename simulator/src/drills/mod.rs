@@ -8,6 +8,7 @@ pub(crate) mod faults;
 mod report;
 pub(crate) mod row;
 mod run;
+pub mod runs;
 pub(crate) mod search;
 mod standing;
 mod steady;

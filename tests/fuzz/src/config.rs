@@ -6,7 +6,9 @@ use quorate::sentinel::{self, Output, Sentinel, driver_directives, rewrite_confi
 
 /// A sentinel that accepts a file runs, and starts again with the same settings from the lines that it saves.
 pub(crate) fn sentinel_file(data: &[u8]) {
-    let Ok(text) = quorate::text::decode(data) else { return };
+    let Ok(text) = quorate::text::decode(data, Default::default()) else {
+        return;
+    };
     let file: Vec<String> = text.lines().map(String::from).collect();
     let start = |lines: &[String]| Sentinel::new(sentinel::Config::new(&"0".repeat(40), 1), lines, 1);
     let directives = driver_directives(&file);

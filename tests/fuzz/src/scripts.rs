@@ -9,7 +9,9 @@ const LINES: usize = 24;
 
 /// A world takes or refuses each line as an action and as a question, and its history replays to the same state.
 pub(crate) fn script(data: &[u8]) {
-    let Ok(text) = quorate::text::decode(data) else { return };
+    let Ok(text) = quorate::text::decode(data, Default::default()) else {
+        return;
+    };
     let Ok(mut world) = World::from_script(&text) else {
         return;
     };

@@ -1,5 +1,5 @@
 /** Files as people bring them: packed or not. */
-import { decode, guessed } from "../decode.js";
+import { INVALID, decode, encodingForm } from "../decode.js";
 import { kindOf } from "../engine.js";
 import type { Screen } from "../screen.js";
 import type { Language } from "../texts.js";
@@ -17,9 +17,9 @@ const LARGEST = 100_000_000;
  *
  * @throws {Error} if they are none of these, or too large.
  */
-export async function openFiles(files: readonly File[], language: Language, notify: (notice: string) => void): Promise<string | Screen> {
+export async function openFiles(files: readonly File[], language: Language, encoding = "UTF-8"): Promise<string | Screen> {
   if (files.length === 0) return pasteForm;
-  const texts = [];
+  const texts: { name: string; text: string }[] = [];
   let size = 0;
   for (const file of files) {
     const [a, b] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
@@ -29,14 +29,17 @@ export async function openFiles(files: readonly File[], language: Language, noti
       if ((size += part.value.length) > LARGEST) throw new RangeError(message("tooLarge")(language));
       parts.push(part.value);
     }
-    texts.push({ name: file.name, text: decode(new Uint8Array(await new Blob(parts).arrayBuffer()), (encoding) => notify(guessed(language).notice(encoding))) });
+    texts.push({ name: file.name, text: await decode(new Uint8Array(await new Blob(parts).arrayBuffer()), encoding) });
   }
-  const script = texts[0]!.text;
+  const { name, text: script } = texts[0]!;
+  const ask = (file: string, line: number) => encodingForm(files, encoding, file, line);
+  const invalidLine = script.includes(INVALID) ? script.slice(0, script.indexOf(INVALID)).split("\n").length : undefined;
   // A script's narration may quote logs, and docker compose may prefix logs with a script's first word.
-  if (/^(?:raft|sentinel|cluster|revision)[ \t]*(?:#.*)?$/i.test(/^[ \t]*([^#\s].*)/m.exec(script)?.[1] ?? "")) return script;
-  if (isTrace(texts)) return openTrace(texts);
-  const recording = record(texts);
+  if (/^(?:raft|sentinel|cluster|revision)[ \t]*(?:#.*)?$/i.test(/^[ \t]*([^#\s].*)/m.exec(script)?.[1] ?? "")) return invalidLine ? ask(name, invalidLine) : script;
+  if (isTrace(texts)) return openTrace(texts, ask);
+  const recording = record(texts.map(({ name, text }) => ({ name, text: text.replaceAll(INVALID, "\ufffd") })));
   if (recording.servers.length) return reportOf(recording);
+  if (invalidLine) return ask(name, invalidLine);
   if (!VIEWS.some((view) => view === kindOf(script)) && !/^(say|question) /m.test(script)) throw new Error(message("noLog")(language));
   return script;
 }

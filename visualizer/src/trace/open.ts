@@ -13,9 +13,9 @@ export function isTrace(files: Files): boolean {
 }
 
 /** Checks a trace, and returns the screen that shows it, or that shows why it cannot be read. */
-export async function openTrace(files: Files): Promise<Screen> {
+export async function openTrace(files: Files, askForEncoding: (file: string, line: number) => Screen): Promise<Screen> {
   const { screenOf } = await import("./screen.js");
-  return screenOf(files);
+  return screenOf(files, askForEncoding);
 }
 
 function sample(name: string, en: string, zh: string) {

@@ -1,27 +1,28 @@
 /** Loads the checker, and turns files into a screen. */
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
-import wasm from "quorate/trace.wasm?url";
-import { Trace, TraceError, type TraceFile, init } from "quorate/trace/slim";
+import { Trace, TraceError } from "quorate/trace/slim";
+import { INVALID, startChecker } from "../decode.js";
 import type { Screen } from "../screen.js";
-import { compile } from "../wasm.js";
 import "./element.js";
 import { style } from "./style.js";
 import { say } from "./words.js";
 
-let checker: WebAssembly.Module | undefined;
-
-export async function screenOf(files: readonly TraceFile[]): Promise<Screen> {
-  checker ??= await compile(wasm);
-  await init(checker);
+export async function screenOf(
+  files: readonly { readonly name: string; readonly text: string }[],
+  askForEncoding: (file: string, line: number) => Screen,
+): Promise<Screen> {
+  await startChecker();
   try {
     const trace = new Trace(files);
     const report = trace.check();
     return (host) =>
       html`${style}${keyed(trace, html`<quorum-trace .trace=${trace} .report=${report} .host=${host}></quorum-trace>`)}`;
   } catch (error) {
-    if (error instanceof TraceError) return errorScreen(error);
-    throw error;
+    if (!(error instanceof TraceError)) throw error;
+    const { file = "", line = 0 } = error;
+    const isNoText = files.some(({ name, text }) => name === file && text.split("\n", line)[line - 1]?.includes(INVALID));
+    return isNoText ? askForEncoding(file, line) : errorScreen(error);
   }
 }
 

@@ -124,7 +124,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         built.push("rust benches");
         steps.push(
             Step::build(Language::Rust, "rust benches")
-                .exclusive("target")
+                .locking("target")
                 .run(cmd("cargo build --release --package quorate-benches"))
                 .run(cmd(format!("{rust} gen {data}"))),
         );
@@ -180,7 +180,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         let run = Step::build(Language::C, "c bench")
             .needs(&[Tool::Python, Tool::Redis])
             .after(&built)
-            .exclusive("the machine");
+            .serial();
         steps.push(
             wanted()
                 .map(|(suite, _)| cmd(WITH_SERVERS).arg(program(suite)))
@@ -193,7 +193,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             Step::build(Language::Python, "failover bench")
                 .needs(&[Tool::Redis])
                 .after(&built)
-                .exclusive("the machine")
+                .serial()
                 .within(LIMIT)
                 .run(cmd(format!("{python} benches/failover/run.py {rust_benches}"))),
         );
@@ -203,7 +203,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             Step::build(Language::Python, "handler bench")
                 .needs(&[Tool::Node, Tool::Redis, Tool::Wrk])
                 .after(&built)
-                .exclusive("the machine")
+                .serial()
                 .run(cmd(format!("{python} benches/handler/run.py"))),
         );
     }
@@ -212,14 +212,12 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             Step::build(Language::Python, "startup bench")
                 .needs(&[Tool::Node, Tool::Redis])
                 .after(&built)
-                .exclusive("the machine")
+                .serial()
                 .run(cmd(format!("{python} benches/startup/run.py"))),
         );
     }
     if suites.contains(&"etcd") {
-        let step = Step::build(Language::Rust, "tokio etcd bench")
-            .after(&built)
-            .exclusive("the machine");
+        let step = Step::build(Language::Rust, "tokio etcd bench").after(&built).serial();
         steps.push(step.run(cmd(format!("cargo run {etcd_bench}"))));
     }
     if suites.contains(&SERVER) {
@@ -227,7 +225,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             Step::build(Language::Rust, "server bench")
                 .needs(&[Tool::Etcd])
                 .after(&built)
-                .exclusive("the machine")
+                .serial()
                 .run(cmd(format!("{python} benches/server/run.py {COMMAND_PATH}"))),
         );
     }
@@ -243,7 +241,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             &with_data,
         ),
     ] {
-        let step = Step::build(language, name).after(&built).exclusive("the machine");
+        let step = Step::build(language, name).after(&built).serial();
         let suites = wanted(language);
         let step = match needs_browser && language == Language::JavaScript {
             true => step.needs(&[Tool::Chromium]),

@@ -21,8 +21,7 @@ pub(crate) fn steps() -> Vec<Step> {
             .after(&[PYTHON_WHEEL])
             .interop()
     };
-    // Together, the workers of these two steps would starve the tests that run in real time.
-    let drills = |name| step(name).exclusive("drills").keeping_priority();
+    let drills = |name| step(name).serial();
     let server = absolute(&format!("{KUBERNETES}/bin/kube-apiserver"));
     vec![
         npm_tools(NPM_ETCD3, "benches/js").interop(),

@@ -9,10 +9,10 @@ use std::fs;
 use pico_args::Arguments;
 
 use super::packages::{
-    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, absolute, command, cross,
-    javascript, packages, visualizer, wheel_lab,
+    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, command, cross, javascript,
+    packages, visualizer, wheel_lab,
 };
-use super::{manual, site, target, test};
+use super::{manual, site, test};
 use crate::args;
 use crate::board::Progress;
 use crate::cmd::cmd;
@@ -115,14 +115,13 @@ pub(super) fn steps(with_tests: bool) -> Vec<Step> {
     steps
 }
 
-/// Returns the step that measures the generated code of the large crates, and the client-only C library.
+/// Returns the step that measures the client-only C library.
 fn native_sizes() -> Step {
     let test = cmd("node --test --test-reporter=spec tests/packaging/native-sizes.mjs");
     Step::new(Language::Rust, "native sizes", Count::Node)
-        .needs(&[Tool::Node, Tool::Cc])
+        .needs(&[Tool::Node])
         .after(&[C_LIBRARY])
-        .exclusive(Purpose::Source.resource())
-        .run(test.env("CARGO_TARGET_DIR", absolute(&target("native"))))
+        .run(test)
 }
 
 /// Prints the sizes that the budget tests measured; see `tests/packaging/budgets.mjs`.

@@ -19,19 +19,15 @@ pub(crate) fn steps() -> Vec<Step> {
             "{python} tests/etcd-failover/run.py --out {out} --tokio-consumer {built}/failover-tokio {arguments}"
         );
         let step = Step::new(Language::Python, name, Count::Lines).after(&[CONSUMERS]);
-        step.in_real_time().run(cmd(line))
+        step.serial().run(cmd(line))
     };
-    let long_run = |name, driver| {
-        run(name, &format!("--driver {driver} --jobs 5000 --availability"))
-            .interop()
-            .last()
-    };
-    let deployed = |name, deployment| run(name, &format!("--deployment {deployment}")).interop().last();
+    let long_run = |name, driver| run(name, &format!("--driver {driver} --jobs 5000 --availability")).interop();
+    let deployed = |name, deployment| run(name, &format!("--deployment {deployment}")).interop();
     vec![
         Step::build(Language::Rust, CONSUMERS)
             .needs(&[Tool::Etcd, Tool::Haproxy, Tool::Node, Tool::OpenSsl])
             .after(&[PYTHON_WHEEL, NODE_PACKAGE])
-            .exclusive("target")
+            .locking("target")
             .run(test_build("build --test live --bin failover-tokio")),
         Step::new(Language::Python, "etcd failover checker", Count::Pytest)
             .after(&[PYTHON_WHEEL])

@@ -10,8 +10,10 @@ use crate::cmd::{Cmd, cmd};
 
 const CORPUS: &str = "tests/fuzz/corpus";
 
-/// The coverage instrumentation that libFuzzer needs. Safe Rust needs no sanitizer, so a stable compiler will do.
-const RUSTFLAGS: &str = "--cfg fuzzing -Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-level=3 \
+/// The coverage instrumentation that libFuzzer needs. Safe Rust needs no sanitizer, so a stable compiler will do. A
+/// failed debug assertion is a finding too.
+const RUSTFLAGS: &str = "--cfg fuzzing -Copt-level=1 -Cdebug-assertions \
+    -Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-level=3 \
     -Cllvm-args=-sanitizer-coverage-inline-8bit-counters -Cllvm-args=-sanitizer-coverage-pc-table \
     -Cllvm-args=-sanitizer-coverage-trace-compares";
 
@@ -35,7 +37,7 @@ pub(super) fn soak(mut arguments: Arguments) -> Result<bool, String> {
     // With an explicit target, the flags do not apply to build scripts and macros.
     let (folder, host) = (target("fuzz"), host()?);
     let build = cmd(format!(
-        "cargo build --quiet --package quorate-fuzz --profile fuzz --target {host} --target-dir"
+        "cargo build --quiet --package quorate-fuzz --profile trial --target {host} --target-dir"
     ));
     if !run(&build.arg(&folder).env("RUSTFLAGS", RUSTFLAGS))? {
         return Ok(false);
@@ -46,7 +48,7 @@ pub(super) fn soak(mut arguments: Arguments) -> Result<bool, String> {
         fs::create_dir_all(&found).map_err(|error| format!("cannot create {found}: {error}"))?;
         let seconds = 60 * u64::from(minutes.max(1));
         let fuzzer = cmd(format!(
-            "{folder}/{host}/fuzz/fuzz {LIMITS} -max_total_time={seconds} -verbosity=0"
+            "{folder}/{host}/trial/fuzz {LIMITS} -max_total_time={seconds} -verbosity=0"
         ))
         .arg("-print_final_stats=1")
         .arg(format!("-artifact_prefix={folder}/{name}-"))

@@ -74,7 +74,7 @@ pub(crate) fn checks() -> Vec<Step> {
             .run(cmd(format!("diff -ru {HEADERS} {fresh}"))),
         Step::new(Language::Rust, "generator and xtask tests", Count::Cargo)
             .after(&["generator"])
-            .exclusive("target/xtask")
+            .locking("target/xtask")
             .run(cmd("cargo test --package quorate-generate --package quorate-docs --target-dir").arg(target("xtask")))
             .run(cmd("cargo test --package xtask --target-dir").arg(target("xtask"))),
         Step::new(Language::Python, "docstrings are up to date", Count::One)
@@ -87,13 +87,13 @@ pub(crate) fn checks() -> Vec<Step> {
 
 fn header(step: Step, out: &str) -> Step {
     step.after(&["generator"])
-        .exclusive("target/xtask")
+        .locking("target/xtask")
         .run(generate(&format!("header bindings-c {out}")))
 }
 
 /// Generating stubs builds the extension module with the wheel's flags and target folder.
 fn stubs(step: Step, out: &str) -> Step {
     step.after(&[PYTHON_TOOLS])
-        .exclusive(Purpose::Trial.resource())
+        .locking(Purpose::Trial.resource())
         .run(maturin("generate-stubs", Purpose::Trial).arg("--out").arg(out))
 }

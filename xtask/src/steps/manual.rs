@@ -15,6 +15,7 @@ pub(crate) fn examples(purpose: Purpose) -> Step {
     let pytest = pytest("tests/manual");
     Step::new(Language::Python, "manual", Count::Pytest)
         .needs(&C_TOOLS)
+        .serial()
         .after(&[PYTHON, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
         .run(purpose.with_dist_env(pytest.env("QUORATE_BARE_PYTHON", absolute(&python_path()))))
 }

@@ -39,7 +39,7 @@ fn rust() -> Step {
     };
     let skips = SLOW_RUST.split(' ').map(|name| format!("--skip={name}"));
     Step::new(Language::Rust, "rust tests", Count::Cargo)
-        .exclusive(PURPOSE.resource())
+        .locking(PURPOSE.resource())
         .run(skips.fold(test("core"), Cmd::arg))
         .run(test("worlds").arg("scenarios::"))
 }

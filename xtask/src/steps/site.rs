@@ -76,7 +76,7 @@ fn site(purpose: Purpose, lab_step: &'static str) -> Vec<Step> {
     let mut steps = book(purpose, lab_step, FOLDER);
     steps.extend([
         Step::build(Language::Rust, RUST_REFERENCE)
-            .exclusive("target/rustdoc")
+            .locking("target/rustdoc")
             .run(
                 cmd(format!(
                     "cargo doc --profile demo --no-deps --all-features {CRATES} --target-dir"

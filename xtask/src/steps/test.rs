@@ -65,24 +65,12 @@ pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
 }
 
 fn interop_steps() -> Vec<Step> {
-    const PROGRAMS: &str = "rust test programs";
     let is_wanted = |step: &Step| step.is_interop || step.is_sampled;
     let in_full = |step: Step| match is_wanted(&step) {
         true => step.env("QUORATE_FULL", "1"),
         false => step,
     };
-    // Full sweeps compute for minutes, so at a low priority they would starve until their timeout. Their programs are
-    // compiled first, at that priority.
-    let prioritize = |step: Step| match (step.is_sampled, step.language) {
-        (true, Language::Rust) => step.after(&[PROGRAMS]).keeping_priority(),
-        (true, _) => step.keeping_priority(),
-        (false, _) => step,
-    };
-    let programs = Step::build(Language::Rust, PROGRAMS)
-        .exclusive("target")
-        .run(test_build("test --no-run"));
-    let steps = steps().into_iter().map(in_full).map(prioritize);
-    plan::select(std::iter::once(programs).chain(steps).collect(), is_wanted)
+    plan::select(steps().into_iter().map(in_full).collect(), is_wanted)
 }
 
 fn sentinel_suite(source: &str) -> Vec<Step> {
@@ -163,7 +151,6 @@ fn steps() -> Vec<Step> {
             .interop()
             .needs(&[Tool::Chromium, Tool::Redis])
             .after(&[PYTEST, VISUALIZER_TOOLS])
-            // Its builds have a low priority, so they mostly wait for the other steps.
             .within(Duration::from_secs(2 * 60 * 60))
             .run(pytest("tests/install/test_clone.py")),
     );
@@ -290,11 +277,11 @@ fn unit_tests() -> [Step; 2] {
     let core = |words| test("quorate").arg("--target-dir").arg(target("unit")).words(words);
     [
         Step::new(Language::Rust, "core unit tests", Count::Cargo)
-            .exclusive("target/unit")
+            .locking("target/unit")
             .run(core("--lib --all-features"))
             .run(core("--doc --no-default-features --features codec resp::codec")),
         Step::new(Language::Rust, "rust unit tests", Count::Cargo)
-            .exclusive("target")
+            .locking("target")
             .run(cmd(
                 "cargo test --doc -p quorate -p quorate-whole --features broken-rules core/src",
             ))
@@ -327,12 +314,12 @@ fn rust() -> Vec<Step> {
         core_unit_tests,
         other_unit_tests,
         Step::new(Language::Rust, "rust tests", Count::Cargo)
-            .exclusive("target")
+            .locking("target")
             .sampled()
             .run(test_build("test --no-fail-fast")),
         Step::new(Language::Rust, "clippy", Count::One)
             .needs(&[Tool::Clippy])
-            .exclusive("target/check")
+            .locking("target/check")
             .run(check(
                 "clippy",
                 "--workspace --all-targets --all-features -- -D warnings",
@@ -348,12 +335,12 @@ fn rust() -> Vec<Step> {
                     .fold(cmd("python3 tests/packaging/shared_build.py"), Cmd::arg),
             ),
         Step::new(Language::Rust, "rustdoc", Count::One)
-            .exclusive("target/check")
+            .locking("target/check")
             .run(
                 check("doc", "--no-deps --all-features -p quorate -p quorate-trace").env("RUSTDOCFLAGS", "-D warnings"),
             ),
         Step::build(Language::Rust, "rust live tests")
-            .exclusive("target")
+            .locking("target")
             .run(test_build(
                 "build --test live --bin raft-node --bin sentinel-node --bin cluster-node",
             ))
@@ -365,7 +352,7 @@ fn rust() -> Vec<Step> {
             .run(live("--no-fail-fast")),
         Step::new(Language::Rust, "core without a host", Count::One)
             .needs(&[Tool::Wasm, Tool::Node])
-            .exclusive(BUILD)
+            .locking(BUILD)
             .run(
                 cmd("cargo build --profile demo --package quorate-bare --target wasm32-unknown-unknown --target-dir")
                     .arg(build_folder()),
@@ -386,7 +373,7 @@ fn live(flag: &str) -> Cmd {
 fn features() -> Step {
     let step = Step::new(Language::Rust, "each module alone", Count::One)
         .needs(&[Tool::Clippy])
-        .exclusive("target/check");
+        .locking("target/check");
     let modules = [
         "resp",
         "client",
@@ -471,7 +458,6 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
     let interrupts = |name, folder| interrupts(name).after(&[SERVERS]).finding_server_in(folder).interop();
     let plans = |name| {
         let step = Step::new(Language::Python, name, Count::Pytest).after(&[SERVERS, PYTHON_WHEEL]);
-        // Beside the other steps on two slow cores, it needs nearly the default limit.
         let step = step.within(Duration::from_secs(80 * 60));
         step.interop().run(pytest("tests/redis-cli"))
     };
@@ -526,13 +512,11 @@ fn on_etcd_3_5() -> Vec<Step> {
 
 const INTERRUPTS: &str = "tests/live/python/test_blocking_interrupts.py";
 
-/// Returns a step for the tests that interrupt each bytecode. Beside the other steps they take ten times as long, and
-/// would be taken for hung.
+/// Returns a step for the tests that interrupt each bytecode.
 fn interrupts(name: &'static str) -> Step {
     Step::new(Language::Python, name, Count::Pytest)
         .after(&[PYTHON_WHEEL])
         .live()
-        .last()
         .run(pytest(INTERRUPTS))
 }
 
@@ -542,12 +526,12 @@ fn python(purpose: Purpose) -> Vec<Step> {
     let (python, workers) = (tested_python(), plan::cores().min(8));
     let step = |name, count| Step::new(Language::Python, name, count).after(&[PYTHON_WHEEL]);
     vec![
-        step("python tests", Count::Pytest).sampled().run(pytest(&format!(
+        step("python tests", Count::Pytest).sampled().serial().run(pytest(&format!(
             "-n {workers} --dist worksteal tests/python --ignore {LEAKS} --ignore {LISTENERS}"
         ))),
         // These count the whole process's memory. In a worker, another thread fills the queue of tests at any time.
         step("python leaks", Count::Pytest).run(pytest(LEAKS)),
-        step("listeners", Count::Pytest).after(&[NODE_PACKAGE]).run(pytest(LISTENERS)),
+        step("listeners", Count::Pytest).after(&[NODE_PACKAGE]).serial().run(pytest(LISTENERS)),
         step("python live", Count::Pytest)
             .sampled()
             .after(&[NODE_PACKAGE, C_LIBRARY])
@@ -593,7 +577,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
             .run(purpose.with_dist_env(cmd(line)))
     };
     vec![
-        step("node tests", Count::Node, "node tests/js/run.mjs js").after(&[LAB]).sampled(),
+        step("node tests", Count::Node, "node tests/js/run.mjs js").after(&[LAB]).sampled().serial(),
         step("packaging", Count::Node, "node tests/js/run.mjs packaging"),
         step("browser", Count::Node, "node tests/js/run.mjs browser").needs(&[Tool::Chromium]),
         step(
@@ -603,7 +587,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
              tests/visualizer/lessons.test.mjs tests/visualizer/path.test.mjs tests/visualizer/course.test.mjs",
         )
         .needs(&[Tool::Chromium, Tool::ChineseFont])
-        .in_real_time()
+        .serial()
         .after(&[VISUALIZER]),
         step(
             "incident reports",
@@ -612,7 +596,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
              tests/visualizer/incident.test.mjs tests/visualizer/outage.test.mjs",
         )
         .needs(&[Tool::Chromium, Tool::Redis, Tool::Etcd])
-        .in_real_time()
+        .serial()
         .after(&[VISUALIZER]),
         step(
             "traces in a browser",
@@ -638,8 +622,7 @@ fn c(purpose: Purpose) -> Vec<Step> {
             .run(cmd(format!("bash tests/c/run.sh {prefix} {arguments}")))
     };
     vec![
-        tests("c tests", &out).exclusive("target/consumer/c").sampled(),
-        // With its own folder it need not be exclusive, which would starve it at a low priority.
+        tests("c tests", &out).locking("target/consumer/c").sampled(),
         tests("c tests, valgrind", &format!("{out}-valgrind --valgrind"))
             .needs(&[Tool::Valgrind])
             .interop(),

@@ -39,7 +39,7 @@ pub(crate) fn steps() -> Vec<Step> {
         Step::new(Language::Python, "client torture, Redis 6", Count::Lines)
             .after(&[WORKERS, REDIS_6_STEP])
             .finding_server_in(REDIS_6)
-            .in_real_time()
+            .serial()
             .interop()
             .run(runner("--workload single-ways --minutes 5")),
     ]
@@ -66,7 +66,7 @@ fn workers() -> Step {
         .needs(&C_TOOLS)
         .needs(&[Tool::Libuv, Tool::OpenSsl, Tool::Node, Tool::Redis])
         .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
-        .exclusive("target")
+        .locking("target")
         .run(test_build("build --test live --bin torture-tokio"))
 }
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import TypeAlias
+from .._lazy import keep_first_copy
 
 Parts: TypeAlias = list[bytes | memoryview]
 """Immutable pieces of a stream. A large one is the caller's own argument."""
@@ -15,3 +16,5 @@ class Write:
 
     link: int
     parts: Parts
+
+keep_first_copy(__name__)

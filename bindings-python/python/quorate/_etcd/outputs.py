@@ -7,6 +7,7 @@ from typing import TypeAlias
 
 from .._errors import RevisionError
 from .._records.revision import Response
+from .._lazy import keep_first_copy
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,3 +68,5 @@ class Closed:
 
 ClusterOutput: TypeAlias = HttpRequest | Abort | Done | Ready | Closed
 """Any output of a `ClusterClient`."""
+
+keep_first_copy(__name__)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from .._pickles import publish
+from .._lazy import keep_first_copy
 
 
 class Address(NamedTuple):  # {@members sentinel::Address}
@@ -20,3 +21,5 @@ class Address(NamedTuple):  # {@members sentinel::Address}
 
 
 publish("quorate.sentinel", [Address])
+
+keep_first_copy(__name__)

@@ -8,6 +8,7 @@ from typing import Any, Literal, TypeAlias
 from .. import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
 from .._pickles import set_state
 from .address import Address
+from .._lazy import keep_first_copy
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
 Nodes: TypeAlias = Literal["all"] | Literal["primaries"] | Literal["replicas"]
@@ -226,3 +227,5 @@ ClientOutput: TypeAlias = (
     Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended | Event | CredentialsNeeded
 )
 """Any output of `Client.drain_all`, for annotations. Later releases may add to it."""
+
+keep_first_copy(__name__)

@@ -11,6 +11,7 @@ from .._errors import ReplyError, RouteError
 from .._pickles import own_classes, publish, set_state
 from .address import Address
 from .resp import Value
+from .._lazy import keep_first_copy
 
 if TYPE_CHECKING:
     from .._quorate import Router, SlotMap
@@ -627,3 +628,5 @@ class Decision:  # {@members cluster::Decision}
 
 
 publish("quorate.cluster", own_classes(globals()))
+
+keep_first_copy(__name__)

@@ -11,6 +11,7 @@ from .._pickles import own_classes, publish
 from .._quorate import BusMessage, BusNode
 from .sentinel import Close as Close
 from .sentinel import Trace as Trace
+from .._lazy import keep_first_copy
 
 
 class Profile(enum.StrEnum):  # {@core cluster::node::Profile}
@@ -270,3 +271,5 @@ publish("quorate.cluster.node", own_classes(globals()))
 # The extension module has one namespace, where Raft has these names.
 BusMessage.__name__ = BusMessage.__qualname__ = "Message"
 BusNode.__name__ = BusNode.__qualname__ = "Node"
+
+keep_first_copy(__name__)

@@ -9,6 +9,7 @@ from typing import TypeAlias
 from .._errors import OperationError
 from .address import Address
 from .cluster_planning import SlotMove
+from .._lazy import keep_first_copy
 
 NodeName: TypeAlias = str | tuple[str, int]
 """A node's ID, or its address as ``"host:port"`` or as a pair."""
@@ -156,3 +157,5 @@ class Failed:  # {@core cluster::operation::Output::Failed}
 
 Output: TypeAlias = Connect | Send | Close | Progress | Done | Failed
 """An action for the driver, or a notification."""
+
+keep_first_copy(__name__)

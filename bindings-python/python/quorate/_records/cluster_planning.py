@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from .._pickles import own_classes, publish
+from .._lazy import keep_first_copy
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,3 +37,5 @@ class SlotMove:  # {@core cluster::planning::SlotMove}
 
 
 publish("quorate.cluster.planning", own_classes(globals()))
+
+keep_first_copy(__name__)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from .._pickles import own_classes, publish
 from .address import Address
+from .._lazy import keep_first_copy
 
 __all__ = ["AwaitAgreement", "AwaitEpochs", "AwaitMigration", "Command", "MigrateKeys", "MigrateKeysInDatabases", "NodeSlots"]
 
@@ -59,3 +60,5 @@ class NodeSlots:
 
 
 publish("quorate.cluster.planning", own_classes(globals()))
+
+keep_first_copy(__name__)

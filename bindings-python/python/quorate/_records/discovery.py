@@ -11,6 +11,7 @@ from .. import _errors
 from .._errors import DiscoveryFailed
 from .._pickles import own_classes, publish
 from .sentinel import Address, Close, Send, Trace
+from .._lazy import keep_first_copy
 
 __all__ = ["Close", "Send", "Trace"]
 
@@ -187,3 +188,5 @@ def failed(message: str, code: str, details: Mapping[str, Any]) -> DiscoveryFail
 
 
 publish("quorate.sentinel.discovery", own_classes(globals()))
+
+keep_first_copy(__name__)

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from typing import TypeAlias
+from .._lazy import keep_first_copy
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,3 +36,5 @@ class Close:  # {@core revision::gateway::Output::Close}
 
 
 GatewayOutput: TypeAlias = Connect | Send | Close
+
+keep_first_copy(__name__)

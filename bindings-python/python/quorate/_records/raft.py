@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 from .._pickles import own_classes, publish
+from .._lazy import keep_first_copy
 
 if TYPE_CHECKING:
     from .._quorate import Entry, Message, Node, ReadyNode
@@ -796,3 +797,5 @@ def again(class_: type[Node | ReadyNode], state: bytes) -> Node | ReadyNode:
 
 
 publish("quorate.raft", own_classes(globals()))
+
+keep_first_copy(__name__)

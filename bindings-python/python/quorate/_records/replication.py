@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 from .._pickles import own_classes, publish
+from .._lazy import keep_first_copy
 
 
 class HistoryCause(enum.StrEnum):  # {@core replication::HistoryCause}
@@ -422,3 +423,5 @@ class Loss:  # {@core replication::Loss}
 
 
 publish("quorate.replication", own_classes(globals()))
+
+keep_first_copy(__name__)

@@ -12,6 +12,7 @@ from .._errors import ReplyError
 from .._pickles import own_classes, publish
 from .._replies import Pairs, Push
 from .._replies import Request as Request
+from .._lazy import keep_first_copy
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,3 +223,5 @@ Value: TypeAlias = (
 need no casts."""
 
 publish("quorate.resp", own_classes(globals()))
+
+keep_first_copy(__name__)

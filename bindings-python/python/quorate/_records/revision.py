@@ -9,6 +9,7 @@ from typing import Final, Literal, TypeAlias
 
 from .._errors import RevisionError
 from .._pickles import own_classes, publish
+from .._lazy import keep_first_copy
 
 Data: TypeAlias = bytes | bytearray | memoryview | str
 """A key or value as an argument. A `str` is encoded as UTF-8."""
@@ -783,3 +784,5 @@ publish(
     ],
 )
 publish("quorate.revision", own_classes(globals()))
+
+keep_first_copy(__name__)

@@ -9,6 +9,7 @@ from typing import Any, Literal, TypeAlias, TypedDict
 
 from .._pickles import own_classes, publish
 from .address import Address as Address
+from .._lazy import keep_first_copy
 
 
 class Profile(enum.StrEnum):  # {@core sentinel::Profile}
@@ -534,3 +535,5 @@ class Status(TypedDict):  # {@members sentinel::Status}
 
 
 publish("quorate.sentinel", own_classes(globals()))
+
+keep_first_copy(__name__)

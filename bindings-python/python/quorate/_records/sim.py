@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, Literal, NotRequired, TypeAlias, TypedD
 
 from .._pickles import own_classes, publish, set_state
 from .sentinel import Status
+from .._lazy import keep_first_copy
 
 if TYPE_CHECKING:
     from .._quorate import World
@@ -730,3 +731,5 @@ def again(script: str) -> World:
 
 _UNEXPORTED: tuple[type, ...] = (AnyMachineView, AnyRaftView, AnyServerView)
 publish("quorate.sim", (class_ for class_ in own_classes(globals()) if class_ not in _UNEXPORTED))
+
+keep_first_copy(__name__)

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from .._quorate import Drill, FaultSearch
+from .._quorate import Drill, FaultSearch, concurrent_runs
 from ..sim import Duration, World
 from ._report import lab_address, save_script
 from ._runs import Limits, Scenario, run_scenario, warn_of_missing_commands
@@ -75,16 +75,14 @@ def drill(
     - `settings`: those of `Servers`.
     """
     names, limits = select(system, incidents, skip), Limits(timeout, strict)
-    has_fixed_ports = any(settings.get("ports", ()))
-    if jobs is not None and (jobs < 1 or (has_fixed_ports and jobs > 1)):
-        raise ValueError(f"jobs must be at least 1, and 1 with fixed ports; found {jobs}")
+    jobs = concurrent_runs(jobs, sys.maxsize, any(settings.get("ports", ())))
     probe = Servers(system, **settings)
     if error := run_scenario(probe, scenario, limits):
         error.add_note(FaultSearch.remark(False, True) + probe.report())
         raise error
     warn_of_missing_commands(probe.world)
     plan = plan_drill(probe.world)
-    planned = [(name, index) for name in names for index in range(plan.runs(name))]
+    planned = plan.schedule(names)
 
     def attempt(run: tuple[str, int]) -> tuple[Servers, BaseException | None]:
         servers = Servers(system, **settings)
@@ -92,7 +90,7 @@ def drill(
         return servers, run_scenario(servers, scenario, limits)
 
     runs = []
-    with ThreadPoolExecutor(jobs or (1 if has_fixed_ports else len(planned))) as pool:
+    with ThreadPoolExecutor(min(jobs, len(planned))) as pool:
         for run in pool.map(attempt, planned):
             runs.append(run)
             if sys.stderr.isatty():

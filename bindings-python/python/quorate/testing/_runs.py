@@ -5,15 +5,13 @@ import warnings
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from .._quorate import unsupported_warning
+from .._quorate import check_timeout, unsupported_warning
 from ..sim import Duration, World
 from ._clock import read_clock
-from ._defaults import RUN_TIMEOUT_S
 from ._servers import Servers, is_failure, microseconds
 from ._watchdog import Check, call_until
 
 Scenario = Callable[[Servers], object]
-MIN_TIMEOUT = 10_000
 
 
 @dataclass(frozen=True)
@@ -24,19 +22,14 @@ class Limits:
     strict: bool = False
 
     def __post_init__(self) -> None:
-        if self.timeout is not None and microseconds(self.timeout) < MIN_TIMEOUT:
-            raise ValueError(f'timeout must be at least "10ms", and a number counts microseconds; found {self.timeout!r}')
+        check_timeout(self._microseconds())
 
     def start(self, servers: Servers) -> Check:
-        seconds = RUN_TIMEOUT_S if self.timeout is None else microseconds(self.timeout) / 1e6
-        deadline = read_clock() + seconds
+        start, timeout = read_clock(), self._microseconds()
+        return lambda: servers._listener.overdue(round((read_clock() - start) * 1e6), timeout)
 
-        def check() -> str | None:
-            if read_clock() > deadline:
-                return f"the scenario did not end within {seconds:.3g}s"
-            return servers._listener.hang() if self.timeout is None else None
-
-        return check
+    def _microseconds(self) -> int | None:
+        return None if self.timeout is None else max(microseconds(self.timeout), 0)
 
 
 def run_scenario(servers: Servers, scenario: Scenario, limits: Limits, faults: int = 0) -> BaseException | None:

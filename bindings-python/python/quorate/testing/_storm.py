@@ -11,7 +11,7 @@ from functools import cached_property, partial
 from itertools import chain
 from typing import Any
 
-from .._quorate import FaultSearch, applied_faults, can_replay, write_counts
+from .._quorate import FaultSearch, applied_faults, can_replay, concurrent_runs, storm_report, write_counts
 from ..sim import Duration, World
 from ._clock import read_clock
 from ._defaults import STORM_JOBS, STORM_SEEDS
@@ -48,8 +48,7 @@ class Trouble:
     def report(self) -> str:
         """The error, the text of `Servers.report`, and then the traceback."""
         remark = FaultSearch.remark(bool(self.faults), self.recurred)
-        repeat = f"repeat it: storm(..., seed={self.seed})"
-        return f"seed {self.seed}: {self.cause}\n{remark}{self._findings or self._replay()}\n{repeat}\n\n{self.error}"
+        return f"{storm_report(self.seed, self.cause, remark, self._findings or self._replay())}\n\n{self.error}"
 
     def _replay(self) -> str:
         world = World.from_script(self.script)
@@ -116,7 +115,7 @@ def storm(
         return trouble
     limits = Limits(timeout or FaultSearch.default_timeout(round((read_clock() - start) * 1e6)), strict)
     search = FaultSearch(probe.world, seeds, seed, incidents)
-    jobs = 1 if has_fixed_ports else max(STORM_JOBS, os.cpu_count() or 0) if pool else STORM_JOBS
+    jobs = concurrent_runs(None, max(STORM_JOBS, os.cpu_count() or 0) if pool else STORM_JOBS, has_fixed_ports)
     with contextlib.nullcontext(pool) if pool else ThreadPoolExecutor(jobs) as workers:
         troubles = perform_runs(search, partial(attempt, system, scenario, limits, settings), workers, jobs, progress)
     if failure := search.failure():

@@ -396,7 +396,7 @@ impl Node {
     /// Returns the slot map that a client would get from this node.
     pub fn slot_map(&self) -> SlotMap {
         let address = Address::new(self.myself().ip.as_str(), self.config.port);
-        SlotMap::from_nodes(self.nodes_text().as_bytes(), &address).unwrap_or_default()
+        SlotMap::from_nodes_text(&self.nodes_text(), &address).unwrap_or_default()
     }
 
     /// Returns a hash of the node's whole state, the same on every platform and in every language. The cost is linear

@@ -10,6 +10,7 @@ use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, OpenSlot, OpenWay, Shard, SlotMap};
 use crate::text::number;
+use crate::text::{Encoding, decode};
 
 /// A longer chain of replicas counts as a cycle, which can occur during a failover. Servers shorten chains at once.
 const MAX_CHAIN: usize = 64;
@@ -53,16 +54,20 @@ impl SlotMap {
     /// # Ok::<(), quorate::cluster::TopologyError>(())
     /// ```
     pub fn from_nodes(text: &[u8], asked: &Address) -> Result<Self, TopologyError> {
-        if text.len() > MAX_TEXT {
-            return Err(Location::Line(1).expected("at most 1 GiB of text", text.len().to_string()));
-        }
-        let text = crate::text::decode(text)
-            .map_err(|error| Location::Line(error.line).expected("UTF-8 or UTF-16 text", "invalid bytes"))?;
-        if let Some(error) = error_reply(&text) {
+        check_length(text)?;
+        let text = decode(text, Encoding::default())
+            .map_err(|error| Location::Line(error.line).expected("text that is saved as UTF-8", "other bytes"))?;
+        Self::from_nodes_text(&text, asked)
+    }
+
+    /// Parses a server's own reply. Unlike [`from_nodes`](Self::from_nodes), it links no tables of other encodings.
+    pub(crate) fn from_nodes_text(text: &str, asked: &Address) -> Result<Self, TopologyError> {
+        check_length(text.as_bytes())?;
+        if let Some(error) = error_reply(text) {
             return Err(TopologyError::Refused(error.to_owned()));
         }
         let mut lines = Vec::new();
-        for (number, line) in crate::text::lines(&text) {
+        for (number, line) in crate::text::lines(text) {
             let words: Vec<&str> = line.split_ascii_whitespace().take(MAX_WORDS + 1).collect();
             if words.len() > MAX_WORDS {
                 return Err(Location::Line(number).expected("at most 65,536 fields", "more"));
@@ -75,6 +80,13 @@ impl SlotMap {
             }
         }
         assemble(lines)
+    }
+}
+
+fn check_length(text: &[u8]) -> Result<(), TopologyError> {
+    match text.len() {
+        ..=MAX_TEXT => Ok(()),
+        length => Err(Location::Line(1).expected("at most 1 GiB of text", length.to_string())),
     }
 }
 

@@ -65,7 +65,7 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
         steps.push(diagram());
     }
     if lab_only {
-        steps.retain(|step| !step.is_background);
+        steps = plan::select(steps, is_page);
         plan::announce("Building Quorum Lab", PAGE_DURATION, &steps);
         plan::require_tools(&steps)?;
     } else {
@@ -111,10 +111,14 @@ pub(crate) fn checks() -> Vec<Step> {
         demo_page(),
         Step::new(Language::JavaScript, "demo page in a browser", Count::Node)
             .needs(&[Tool::Node, Tool::Chromium])
-            .in_real_time()
+            .serial()
             .after(&[DEMO_PAGE])
             .run(PURPOSE.with_dist_env(cmd("node --test --test-reporter=spec tests/visualizer/demo.test.mjs"))),
     ]
+}
+
+fn is_page(step: &Step) -> bool {
+    [DEMO_PAGE, SERVE].contains(&step.name)
 }
 
 /// Returns all steps of the demo. Those that the page needs have priority.
@@ -129,11 +133,9 @@ fn steps(replies: Replies, server: Option<&WebServer>) -> Vec<Step> {
         let step = server.step(&PURPOSE.site()).after(&[DEMO_PAGE]);
         step.summary(|address| format!("\nQuorum Lab is up: {address}"))
     }));
-    let early = plan::with_dependencies(&steps, |step| [DEMO_PAGE, SERVE].contains(&step.name));
-    for step in steps.iter_mut().filter(|step| !early.contains(step.name)) {
-        step.is_background = true;
-    }
-    steps.sort_by_key(|step| step.is_background);
+    let early = plan::with_dependencies(&steps, is_page);
+    let (mut steps, later): (Vec<_>, Vec<_>) = steps.into_iter().partition(|step| early.contains(step.name));
+    steps.extend(later.into_iter().map(|step| step.map_commands(|cmd| cmd.nice(19))));
     plan::select(steps, |step| {
         early.contains(step.name) || step.name == run_step(step.language)
     })
@@ -144,7 +146,7 @@ fn examples() -> Vec<Step> {
     let compile = |name| c_program(&format!("examples/demo/{name}.c"), &c_example(name), PURPOSE);
     vec![
         Step::build(Language::Rust, RUST_EXAMPLES)
-            .exclusive(PURPOSE.resource())
+            .locking(PURPOSE.resource())
             .run(PURPOSE.cargo("build --package quorate-example --bins")),
         Step::build(Language::JavaScript, NODE_EXAMPLES)
             .after(&[consumer::NODE])
@@ -161,7 +163,7 @@ fn examples() -> Vec<Step> {
 /// Returns the step that runs the [`CODEC`] example and then each story in one language.
 fn run(language: Language, replies: Replies) -> Step {
     // One at a time, because the programs measure time.
-    let step = Step::build(language, run_step(language)).exclusive("examples");
+    let step = Step::build(language, run_step(language)).locking("examples");
     let step = match language {
         Language::Rust => step.after(&[RUST_EXAMPLES]).summary(render_stories),
         Language::Python => step.after(&[consumer::PYTHON]),
@@ -241,7 +243,9 @@ mod tests {
         let all = || steps(Replies::Recorded, Some(&WebServer::default()));
         let names = |steps: Vec<Step>| steps.iter().map(|step| step.name).collect::<Vec<_>>();
         let needed = names(plan::select(all(), |step| step.name == SERVE));
-        let early = all().into_iter().filter(|step| !step.is_background);
+        let early = all()
+            .into_iter()
+            .filter(|step| !step.commands().any(|cmd| cmd.to_string().contains("nice -n 19")));
         assert_eq!(names(early.collect()), needed);
         assert_eq!(
             needed,

@@ -29,7 +29,7 @@ const SERIES: &str = concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_P
 pub(crate) fn c(purpose: Purpose) -> Step {
     let step = Step::build(Language::C, C_LIBRARY)
         .needs(&[Tool::Cc])
-        .exclusive(purpose.resource())
+        .locking(purpose.resource())
         // One build produces both the shared and the static library.
         .run(purpose.cargo("build --lib --package quorate-c"));
     Libraries::native(System::HOST, purpose).install(step)

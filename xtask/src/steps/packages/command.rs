@@ -15,7 +15,7 @@ pub(crate) fn command() -> [Step; 2] {
     let purpose = Purpose::Release;
     let program = format!("{}/quorate", purpose.built());
     let build = Step::build(Language::Rust, COMMAND)
-        .exclusive(purpose.resource())
+        .locking(purpose.resource())
         .run(purpose.cargo("build --bins -p quorate-cli"));
     let lab = Step::build(Language::Rust, COMMAND_LAB).after(&[COMMAND]);
     [

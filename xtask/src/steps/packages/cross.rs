@@ -60,7 +60,7 @@ pub(crate) fn archives(platform: Platform, out: &str) -> Step {
 
 fn step(language: Language, product: &str, platform: Platform) -> Step {
     let step = Step::build(language, format!("{product} for {}", platform.name).leak());
-    let step = step.after(&[CROSS_TOOLS]).exclusive(Purpose::Release.resource());
+    let step = step.after(&[CROSS_TOOLS]).locking(Purpose::Release.resource());
     match platform.system {
         System::Windows => step.needs(&[Tool::Mingw]),
         System::Linux | System::MacOs => step,

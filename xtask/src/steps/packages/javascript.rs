@@ -61,7 +61,7 @@ fn modules(purpose: Purpose) -> Vec<Step> {
     let [compiling, gluing] = wasm::steps(RAFT, &[SMALL], &folder, purpose);
     match purpose {
         // It has a profile of its own, which cargo locks separately.
-        Purpose::Release => steps.extend([compiling.exclusive(RAFT[0]), gluing]),
+        Purpose::Release => steps.extend([compiling.locking(RAFT[0]), gluing]),
         Purpose::Trial => steps.extend([compiling, gluing]),
         // The full simulator stands in, which saves a second compilation.
         Purpose::Demo | Purpose::Source => steps.push(

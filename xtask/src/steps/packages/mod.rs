@@ -116,7 +116,7 @@ impl Purpose {
         format!("{}/{made}", self.folder())
     }
 
-    /// Returns the name of the target folder as an exclusive resource: only one cargo can use it at a time.
+    /// Returns the name of the target folder, for its lock: only one cargo can use it at a time.
     pub(crate) fn resource(self) -> &'static str {
         match self {
             Self::Trial => "target",

@@ -16,7 +16,7 @@ pub(crate) const WHEEL_LAB: &str = "lab in the wheel";
 pub(crate) fn wheel(purpose: Purpose) -> Step {
     Step::build(Language::Python, WHEEL)
         .after(&[PYTHON_TOOLS])
-        .exclusive(purpose.resource())
+        .locking(purpose.resource())
         .run(maturin("build", purpose).arg("--out").arg(purpose.dist()))
 }
 

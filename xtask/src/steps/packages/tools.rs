@@ -17,14 +17,14 @@ pub(crate) const NPM_TOOLS: &str = "npm tools";
 /// Builds the generator of the JavaScript glue.
 pub(crate) fn glue_generator() -> Step {
     Step::build(Language::JavaScript, GLUE_GENERATOR)
-        .exclusive("target/xtask")
+        .locking("target/xtask")
         .run(cmd("cargo build --package quorate-glue --target-dir").arg(target("xtask")))
 }
 
 /// Builds the program that copies the core's doc comments into the bindings.
 pub(crate) fn docs_generator() -> Step {
     Step::build(Language::Rust, DOCS_GENERATOR)
-        .exclusive("target/xtask")
+        .locking("target/xtask")
         .run(cmd("cargo build --package quorate-docs --target-dir").arg(target("xtask")))
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn expand_docs(words: &str) -> Cmd {
 /// Builds the generator of the C header.
 pub(crate) fn generator() -> Step {
     Step::build(Language::C, "generator")
-        .exclusive("target/xtask")
+        .locking("target/xtask")
         .run(cmd("cargo build --package quorate-generate --target-dir").arg(target("xtask")))
 }
 

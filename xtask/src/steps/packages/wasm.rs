@@ -73,7 +73,7 @@ pub(super) fn steps(names: [&'static str; 2], modules: &[Module], to: &str, purp
     let [compiling, gluing] = names.map(|name| Step::build(Language::JavaScript, name));
     let mut compiling = compiling
         .needs(&[Tool::Wasm])
-        .exclusive(BUILD)
+        .locking(BUILD)
         .stamp(stamp(names[0]), &SOURCES);
     let mut gluing = gluing
         .after(&[names[0], GLUE_GENERATOR])
@@ -122,7 +122,7 @@ impl Module {
         match purpose {
             Purpose::Demo => "demo",
             Purpose::Trial => "trial",
-            Purpose::Source => "wasm-source",
+            Purpose::Source => "source",
             Purpose::Release if self == SMALL => "wasm-small",
             Purpose::Release => "wasm-release",
         }

@@ -163,7 +163,7 @@ fn view(cx: &Context<'_>, index: usize) -> (Ownership, SlotMap) {
     let text = reply
         .filter(|reply| !reply.is_error())
         .and_then(|reply| reply.as_bytes());
-    let own = text.and_then(|text| SlotMap::from_nodes(text, &connection.address).ok());
+    let own = text.and_then(|text| SlotMap::from_nodes_text(str::from_utf8(text).ok()?, &connection.address).ok());
     let map = own.or_else(|| cx.map().cloned()).unwrap_or_default();
     let myself = map.nodes().iter().find(|node| node.myself);
     let node = myself.or_else(|| map.node(map.find_address(&connection.address)?));

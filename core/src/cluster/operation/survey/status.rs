@@ -71,7 +71,7 @@ impl Status {
         };
         require_success(&peer.address, &replies[replies.len() - 3..])?;
         let nodes = text(nodes);
-        let map = SlotMap::from_nodes(nodes.as_bytes(), &peer.address).map_err(|error| invalid(error.to_string()))?;
+        let map = SlotMap::from_nodes_text(&nodes, &peer.address).map_err(|error| invalid(error.to_string()))?;
         let me = map.nodes().iter().find(|node| node.myself).cloned();
         let me = me.ok_or_else(|| invalid("its CLUSTER NODES has no line with myself".into()))?;
         let ranges = map.ranges();
