@@ -19,7 +19,7 @@ const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etc
 const modules = ["quorate", "client", "cluster", "node", "gateway", "raft", "revision", "sentinel", "sim", "trace"];
 
 rmSync(dist, { recursive: true, force: true });
-await Promise.all([declare(), compile(), ...modules.map(embed)]);
+await Promise.all([runTsc("tsconfig.json"), runTsc("tsconfig.portable.json"), compile(), ...modules.map(embed)]);
 write(join(dist, "compat/redis-parser.cjs"), read(join(ts, "compat/redis-parser.cjs")));
 await addFflate();
 write(join(dist, "LICENSE-fflate"), read(join(tools, "fflate/LICENSE")));
@@ -31,9 +31,9 @@ for (const [folder, license] of [[root, "LICENSE-MIT"], [root, "LICENSE-APACHE"]
 prune();
 await addCommonJs(dist, entries, modules);
 
-/** Checks the types, and writes the declarations. */
-async function declare() {
-  const [status] = await once(spawn(process.execPath, [join(tools, "typescript/bin/tsc"), "-p", root], { stdio: "inherit" }), "exit");
+/** Checks the types. The main configuration also writes the declarations. */
+async function runTsc(configuration) {
+  const [status] = await once(spawn(process.execPath, [join(tools, "typescript/bin/tsc"), "-p", join(root, configuration)], { stdio: "inherit" }), "exit");
   if (status !== 0) fail("tsc failed");
 }
 

@@ -2,6 +2,9 @@
 //
 // Each module stays in exactly one file, so all entries share their classes and their state. Bundlers drop unused
 // files more reliably than unused statements, so only modules that are used together are joined.
+//
+// esbuild's own splitting is not used, because it joins all that an entry imports. That makes a bundle with only
+// `keySlot` from `quorate/cluster` 14% larger, and it shows users classes with names such as `_Router`.
 import { posix } from "node:path";
 import { build } from "esbuild";
 

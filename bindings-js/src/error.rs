@@ -33,7 +33,8 @@ pub(crate) fn report(report: Report) {
     feature = "cluster",
     feature = "node",
     feature = "client",
-    feature = "sim-raft"
+    feature = "sim-raft",
+    feature = "trace"
 ))]
 pub(crate) fn report_plain(code: &'static str, error: &impl std::fmt::Display) {
     report(Report {

@@ -24,7 +24,7 @@ interface NodeBufferConstructor {
   prototype: NodeBuffer;
 }
 
-const nodeBuffer = (globalThis as { Buffer?: NodeBufferConstructor }).Buffer;
+const nodeBuffer = (globalThis as unknown as { Buffer?: NodeBufferConstructor }).Buffer;
 /** Node's `Buffer` (Deno and Bun have it too), looked up so that no bundler brings a replacement along. */
 export const Buffer: NodeBufferConstructor | undefined =
   typeof nodeBuffer?.prototype?.latin1Slice === "function" && typeof nodeBuffer.prototype.utf8Write === "function" ? nodeBuffer : undefined;

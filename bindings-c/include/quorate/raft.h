@@ -1243,7 +1243,7 @@ typedef struct quorate_raft_progress {
      */
     uint64_t id;
     /**
-     * The highest index that the member is known to have (`matchIndex`).
+     * The highest index that the member is known to have (`matchIndex`). It is below `next`.
      */
     uint64_t matched;
     /**

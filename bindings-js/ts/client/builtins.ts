@@ -5,14 +5,13 @@
 import { createRequire } from "node:module";
 import type * as Net from "node:net";
 import type * as PerfHooks from "node:perf_hooks";
-import type * as Process from "node:process";
 import type * as Tls from "node:tls";
 
 const loadBuiltin = createRequire("/");
 
 export const net = loadBuiltin("node:net") as typeof Net;
 export const { performance } = loadBuiltin("node:perf_hooks") as typeof PerfHooks;
-export const process = loadBuiltin("node:process") as typeof Process & typeof Process.default;
+export const process = loadBuiltin("node:process") as NodeJS.Process;
 export const { nextTick } = process;
 
 let tls: typeof Tls | undefined;

@@ -1,5 +1,5 @@
 /** The Node driver's sockets: TCP, TLS and Unix connections, and the reasons why they fail. */
-import type { OnRead, Socket } from "node:net";
+import type { OnReadOpts, Socket } from "node:net";
 import { ArgumentError } from "../error.js";
 import { loadTls, net, nextTick } from "./builtins.js";
 import type { Connect } from "./machine.js";
@@ -132,7 +132,7 @@ export class Connections {
 
   #open(target: Connect): void {
     const { link } = target;
-    const onread: OnRead = {
+    const onread: OnReadOpts = {
       buffer: () => this.#events.space(link) ?? (this.#readBuffer ??= new Uint8Array(READ_BUFFER_BYTES)),
       callback: (length, buffer) => {
         if (this.#sockets.has(link)) this.#events.received(link, buffer, length);
@@ -160,7 +160,7 @@ export class Connections {
     socket.on("close", () => this.#lose(link));
   }
 
-  #createSocket(target: Connect, onread: OnRead): Socket {
+  #createSocket(target: Connect, onread: OnReadOpts): Socket {
     const { host, port, tls, options } = target;
     if (options.isUnix) return net.connect({ path: host, onread });
     if (!tls) return net.connect({ host, port, onread, autoSelectFamily: true }).setNoDelay(true);

@@ -1,5 +1,5 @@
 /** The Node driver's clock and its one timer. */
-import { clearTimeout, setImmediate, setTimeout, type Timeout } from "node:timers";
+import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import { performance } from "./builtins.js";
 
 /** Node fires a longer timer after 1 ms. */
@@ -8,7 +8,7 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 /** Calls `tick` when a deadline has passed and the sockets have been read since. */
 export class Timer {
   readonly #tick: (now: number) => void;
-  #timeout: Timeout | undefined;
+  #timeout: NodeJS.Timeout | undefined;
   #deadline = Infinity;
   #keepsAlive = false;
   #lastReading = 0;

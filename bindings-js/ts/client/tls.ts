@@ -1,5 +1,5 @@
 /** The Node driver's TLS settings, for the data servers or for the sentinels. */
-import type { checkServerIdentity } from "node:tls";
+import type { ConnectionOptions, PeerCertificate, checkServerIdentity } from "node:tls";
 import { ArgumentError } from "../error.js";
 import { loadTls, net } from "./builtins.js";
 import { isRecord } from "./options.js";
@@ -42,7 +42,7 @@ export class TlsSettings {
   }
 
   /** Returns the options of `tls.connect` for a server whose certificate must have `name`, unless the user has set `servername`. */
-  forServer(host: string, port: number, name: string): object {
+  forServer(host: string, port: number, name: string): ConnectionOptions {
     for (const [option, value] of Object.entries({ host, port })) {
       const given = this.options[option] ?? value;
       if (String(given) !== String(value))
@@ -61,7 +61,7 @@ export class TlsSettings {
     // Without SNI, Node would compare the certificate with the host.
     if (!options.servername && name !== host) {
       const check = (this.options.checkServerIdentity ?? loadTls().checkServerIdentity) as typeof checkServerIdentity;
-      options.checkServerIdentity = (_: string, certificate: unknown) => check(name, certificate);
+      options.checkServerIdentity = (_: string, certificate: PeerCertificate) => check(name, certificate);
     }
     return options;
   }

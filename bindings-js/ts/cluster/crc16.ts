@@ -1,6 +1,6 @@
 /**
  * CRC16/XMODEM, the hash of Redis Cluster, for short keys: for those a crossing to WebAssembly would cost more than the hash.
- * Long ones and the reference are `core/src/cluster/crc16`; the same vectors test both.
+ * `quorate/slots` promises to work without WebAssembly, so it cannot use the crate `crc16`. The same vectors test both.
  */
 
 const POLYNOMIAL = 0x1021;

@@ -1,5 +1,5 @@
 /** Installs the drop-ins in every copy of a client that Node loads, and warns wherever that fails. */
-import { Module, type Require, createRequire } from "node:module";
+import { Module, createRequire } from "node:module";
 import process, { cwd, emitWarning } from "node:process";
 import { setTimeout } from "node:timers";
 import { type Entry, usage } from "./active.js";
@@ -30,8 +30,10 @@ export function installEverywhere(entry: Entry): void {
     if (module?.loaded) visit(entry, file, "loaded");
   }
   if (!isHooked) return;
-  const { load } = Module.prototype;
-  Module.prototype.load = function (file) {
+  // Node does not declare this method.
+  const prototype = Module.prototype as Module & { load: (this: unknown, file: string) => unknown };
+  const { load } = prototype;
+  prototype.load = function (file) {
     visit(entry, file, "loading");
     return load.call(this, file);
   };
@@ -39,9 +41,9 @@ export function installEverywhere(entry: Entry): void {
 }
 
 /** Jest's module cache ignores writes. */
-function isWritable(cache: Require["cache"]): boolean {
+function isWritable(cache: NodeJS.Require["cache"]): boolean {
   const key = "quorate:probe";
-  cache[key] = {};
+  cache[key] = {} as NodeJS.Module;
   const isKept = key in cache;
   delete cache[key];
   return isKept;

@@ -10,7 +10,7 @@
  *
  * @packageDocumentation
  */
-import { type Require, createRequire } from "node:module";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { cwd, emitWarning } from "node:process";
 import { ArgumentError, describe, isBytes } from "../error.js";
@@ -134,7 +134,7 @@ export function install(client = "redis", from = `${cwd()}/`): void {
 }
 
 /** Puts ours in the place of the decoder in a folder, with the classes of the client. Some clients want what callbacks throw to be thrown, and others to be returned. */
-function replaceDecoder(require: Require, folder: string, errors: string, entry: Entry): void {
+function replaceDecoder(require: NodeJS.Require, folder: string, errors: string, entry: Entry): void {
   const module = require(join(folder, "decoder.js")) as DecoderModule;
   const Theirs = module.Decoder;
   if (usage.classes.has(Theirs)) return;

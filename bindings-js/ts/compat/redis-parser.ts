@@ -176,7 +176,7 @@ export function install(client = "ioredis", from = `${cwd()}/`): void {
   Parser.errors = createRequire(path)("redis-errors") as Errors;
   usage.classes.add(Parser);
   const module = { id: path, filename: path, loaded: true, exports: Parser, children: [], paths: [] };
-  require.cache[path] = module;
+  require.cache[path] = module as unknown as NodeJS.Module;
   if (require(path) === Parser) return;
   // Jest's cache takes no new entries, but the one that it has just made can be changed.
   const entry = require.cache[path] as { exports?: unknown } | undefined;

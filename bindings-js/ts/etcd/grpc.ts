@@ -32,7 +32,7 @@ export function grpcPool(http2: typeof Http2, url: URL, options: object): Pool {
 class Connection {
   capacity: number;
   readonly #http2: typeof Http2;
-  readonly #session: Http2.Http2Session;
+  readonly #session: Http2.ClientHttp2Session;
   readonly #prefix: string;
   #calls = 0;
   #isRetired = false;
@@ -80,12 +80,12 @@ class Connection {
 
   send({ stream, path, headers, message, staysOpen }: HttpRequest, listener: Listener): Exchange {
     const call = this.#session.request({ ":method": "POST", ":path": this.#prefix + path, ...headers });
-    let [head, trailers, error]: [Http2.Headers?, Http2.Headers?, Error?] = [];
+    let [head, trailers, error]: [Http2.IncomingHttpHeaders?, Http2.IncomingHttpHeaders?, Error?] = [];
     this.#count(1);
     call.on("response", (fields) => {
       head = fields;
       // A listener that is added earlier can get data before this event.
-      call.on("data", (piece) => {
+      call.on("data", (piece: Uint8Array) => {
         listener.received(stream, Number(fields[":status"]), piece);
       });
     });

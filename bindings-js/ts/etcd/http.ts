@@ -1,4 +1,5 @@
 /** Runs HTTP requests: on `node:http` in Node, and on `fetch` elsewhere. */
+import type { SecureContextOptions } from "node:tls";
 import type * as Https from "node:https";
 import type * as Tls from "node:tls";
 import { ArgumentError } from "../error.js";
@@ -85,7 +86,7 @@ export function jsonPool(module: typeof Https, url: URL, options: object): Pool 
     },
     retire() {
       agent.maxFreeSockets = 0;
-      for (const socket of Object.values(agent.freeSockets).flat()) socket.destroy();
+      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
     },
   };
 }
@@ -93,7 +94,7 @@ export function jsonPool(module: typeof Https, url: URL, options: object): Pool 
 /** @internal Parses the certificate and the key now. Otherwise every request would throw. */
 export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
   try {
-    module.createSecureContext(tls);
+    module.createSecureContext(tls as SecureContextOptions);
   } catch (cause) {
     throw new ArgumentError(
       `tls needs a matching certificate and key, as the contents of PEM files and not their paths: ${(cause as Error).message}`,

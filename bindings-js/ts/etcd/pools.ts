@@ -1,5 +1,6 @@
 /** Keeps the connection pools that a `ClusterClient` names. */
 import type * as Dns from "node:dns";
+import type { LookupFunction } from "node:net";
 import type { HttpRequest } from "../revision/index.js";
 import type { Exchange, Listener, Transport } from "./http.js";
 
@@ -31,9 +32,9 @@ export function pooledTransport(dns: typeof Dns, open: (request: HttpRequest, op
 }
 
 /** Returns a resolver whose list begins with the address at `index`, modulo their number. */
-function lookupFrom(index: number, dns: typeof Dns): typeof Dns.lookup {
+function lookupFrom(index: number, dns: typeof Dns): LookupFunction {
   return (host, options, finish) => {
-    dns.lookup(host, options, (error, addresses = []) => {
+    dns.lookup(host, { ...options, all: true }, (error, addresses = []) => {
       const first = index % addresses.length;
       finish(error, [...addresses.slice(first), ...addresses.slice(0, first)]);
     });

@@ -72,7 +72,7 @@ class Call implements Receiver {
   #isFlushing = false;
   #hasStatus = false;
 
-  constructor(stream: Http2.ServerHttp2Stream, headers: Http2.Headers, connect: (receiver: Receiver) => Link) {
+  constructor(stream: Http2.ServerHttp2Stream, headers: Http2.IncomingHttpHeaders, connect: (receiver: Receiver) => Link) {
     this.#stream = stream;
     this.#link = connect(this);
     const fields = Object.entries(headers).filter(([name]) => !name.startsWith(":"));
@@ -80,7 +80,7 @@ class Call implements Receiver {
       HEAD,
       Buffer.from([headers[":path"], ...fields.map(([name, value]) => `${name}: ${String(value)}`)].join("\n"), "utf8"),
     );
-    stream.on("data", (data) => {
+    stream.on("data", (data: Uint8Array) => {
       this.#send(DATA, data);
     });
     stream.on("end", () => {

@@ -162,7 +162,7 @@ export class Listener {
     let grpc: GrpcConnection | undefined;
     /** The bytes so far, while they may be HTTP/2's preface. */
     let start: Uint8Array | undefined = this.#speaksGrpc ? new Uint8Array() : undefined;
-    socket.on("data", (data) => {
+    socket.on("data", (data: Uint8Array) => {
       if (!this.#isOpen || ask(() => raw.is_half_open(this.#world.raw, link.number))) return;
       if (start) {
         data = start = Buffer.concat([start, data]);

@@ -1,5 +1,5 @@
 /** A machine's port, which refuses connections while the machine is down. */
-import { type Server, type Socket, connect, createServer } from "node:net";
+import { type AddressInfo, type Server, type Socket, connect, createServer } from "node:net";
 
 export const HOST = "127.0.0.1";
 
@@ -23,7 +23,7 @@ export class Port {
     const server = await new Promise<Server>((resolve, reject) => {
       this.#listen(number, resolve).on("error", reject);
     });
-    this.#number = server.address().port;
+    this.#number = (server.address() as AddressInfo).port;
     if (number !== 0) return;
     // An open connection keeps the system from giving the port to someone else while nothing listens on it.
     const accept = this.#accept;

@@ -25,7 +25,7 @@ from quorate._records.sim import Event, Moment, Operation, Report, View, Violati
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Drill", "Election", "Encoder", "Entry", "EtcdPools", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "can_replay", "check_quorum", "check_trace", "command_info", "command_name", "create", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "unsupported_warning", "world_for_guests", "write_counts"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Drill", "Election", "Encoder", "Entry", "EtcdPools", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "can_replay", "check_quorum", "check_timeout", "check_trace", "command_info", "command_name", "concurrent_runs", "create", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "storm_report", "system_url", "tag_for_slot", "to_json", "unsupported_warning", "world_for_guests", "write_counts"]
 
 SLOTS: Final[int]
 """
@@ -1001,6 +1001,10 @@ class Drill:
         """
         Returns the number of runs that an incident needs.
         """
+    def schedule(self, /, incidents: SupportsGetItem[int, str]) -> list[tuple[str, int]]:
+        """
+        Returns the runs of these incidents, each with its index.
+        """
     @staticmethod
     def select(system: str, names: SupportsGetItem[int, str], skipped: SupportsGetItem[int, str]) -> list[str]:
         """
@@ -1548,9 +1552,9 @@ class Listener:
         """
         Returns why a test fails although its program has not. The first `count` planned faults are a storm's.
         """
-    def hang(self, /) -> str | None:
+    def overdue(self, /, elapsed: SupportsIndex, timeout: SupportsIndex | None) -> str | None:
         """
-        Returns the reason to end a drill's run, if its program hangs.
+        Returns the reason to end a run that has taken `elapsed` microseconds, if there is one.
         """
     def plan(self, /, after: SupportsIndex, action: str) -> None:
         """
@@ -4473,6 +4477,11 @@ def check_quorum(known: SupportsIndex, available: SupportsIndex, quorum: Support
     3
     """
 
+def check_timeout(timeout: SupportsIndex | None) -> None:
+    """
+    Raises `ValueError` if a run's timeout, in microseconds, is too short.
+    """
+
 def check_trace(files: SupportsGetItem[int, tuple[str, bytes]]) -> tuple[Any, str]:
     """
     Checks files, each given as its name and content. Returns the report as a dict, and as text.
@@ -4499,6 +4508,11 @@ def command_name(argv: Iterable[Any]) -> str | None:
     >>> from quorate.client import command_name
     >>> command_name(["config", "set", "requirepass", "secret"]), command_name(["AUTH secret"])
     ('CONFIG SET', None)
+    """
+
+def concurrent_runs(asked: SupportsIndex | None, usual: SupportsIndex, has_fixed_ports: bool) -> int:
+    """
+    Returns the number of runs at a time. Raises `ValueError` if `asked` is impossible.
     """
 
 def create(nodes: SupportsGetItem[int, tuple[str, int]], replicas: SupportsIndex = 0, seed: SupportsIndex = 0) -> Creation:
@@ -4825,6 +4839,11 @@ def split_inline(line: Buffer | str) -> list[bytes]:
     >>> from quorate.resp import split_inline
     >>> split_inline(r'set "a\\x62c" hello')
     [b'set', b'abc', b'hello']
+    """
+
+def storm_report(seed: SupportsIndex, cause: str, remark: str, findings: str) -> str:
+    """
+    Returns the report of a storm's failed run, from the world's report.
     """
 
 def system_url(system: str, address: str, password: str) -> str:

@@ -1,5 +1,19 @@
 //! Redis replication: offsets, replication IDs, partial and full resynchronization, and lost writes.
 //!
+//! # States
+//!
+//! A server is a primary until it is told to replicate another, and a replica until it is promoted.
+//!
+//! A replica's [`LinkState`] goes from `Connect` through the steps of the handshake to `Psync`. If the primary can
+//! continue the replica's history, the link is `Connected` at once. Otherwise it is in `Transfer` until a snapshot has
+//! been loaded. A lost connection returns it to `Connect`.
+//!
+//! A primary keeps a [`ReplicaState`] for each connection. A partial resynchronization goes from `Handshake` straight
+//! to `Online`. A full one waits for a snapshot to start, then for it to end, and then sends it, unless it was diskless.
+//!
+//! During a [`Server::failover`], a primary holds back writes until its target has caught up, and then becomes the
+//! target's replica. It is a primary again if the target refuses.
+//!
 //! # Contract
 //!
 //! A [`Server`] is the replication logic of one `redis-server`: a primary, a replica, or a replica with replicas of its

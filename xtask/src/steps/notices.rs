@@ -63,6 +63,7 @@ fn notices_of(name: &str, manifest: &Path) -> Result<Vec<String>, String> {
     };
     let files = [
         "LICENSE-MIT",
+        "LICENSE-MIT.md",
         "license-mit",
         "LICENSE",
         "LICENSE.md",
@@ -71,7 +72,8 @@ fn notices_of(name: &str, manifest: &Path) -> Result<Vec<String>, String> {
     ];
     let notice = files.into_iter().find_map(read).or_else(omnilua);
     let notice = notice.ok_or_else(|| format!("the crate {name} has none of the files {}", files.join(", ")))?;
-    Ok([notice].into_iter().chain(read("LICENSE-UNICODE")).collect())
+    let of_data = ["LICENSE-UNICODE", "LICENSE-WHATWG"].into_iter().filter_map(read);
+    Ok([notice].into_iter().chain(of_data).collect())
 }
 
 fn output_of(line: &str) -> Result<String, String> {

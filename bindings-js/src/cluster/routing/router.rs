@@ -1,4 +1,6 @@
 //! The router. Per-command inputs and outputs are binary; all others are JSON.
+//!
+//! With the shared JSON serializer for those too, a command takes about twice as long.
 #![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::cluster::{Address, Router, RouterOutput};

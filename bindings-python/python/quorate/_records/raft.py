@@ -738,7 +738,7 @@ class Progress:  # {@core raft::Progress}
     """The leader's view of replication to one member."""
 
     matched: int  # {@core}
-    """The highest index that the member is known to have (`matchIndex`)."""
+    """The highest index that the member is known to have (`matchIndex`). It is below `next`."""
     next: int  # {@core}
     """The index of the next entry to send (`nextIndex`)."""
     state: ProgressState  # {@core}

@@ -3,6 +3,14 @@
 //! An [`Operation`] surveys all nodes, takes one step towards its [`Goal`], and surveys again. Its durable state is the
 //! cluster's own, so after a crash a new operation with the same goal finishes the work.
 //!
+//! # States
+//!
+//! An operation starts paused, and surveys when a pause ends. From a complete survey it plans tasks, and works through
+//! them with one in flight at a time. It then surveys again, after a pause if it has to wait for the cluster. It ends
+//! when a survey shows that the goal is reached, when an obstacle remains, or after it was asked to stop.
+//!
+//! # Example
+//!
 //! ```
 //! use quorate::cluster::Address;
 //! use quorate::cluster::operation::{Config, Goal, Operation, Output};

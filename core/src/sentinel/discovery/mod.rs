@@ -1,5 +1,11 @@
 //! Service discovery: how a Redis client finds the primary and its replicas through sentinels, and detects failovers.
 //!
+//! # States
+//!
+//! A request waits for a round of questions to the sentinels, which name a server. It then probes that server's role.
+//! If the role is right, the connection is handed to the caller, and stays valid until the primary changes. Otherwise
+//! the request waits for the next round, until its time is up.
+//!
 //! # Contract
 //!
 //! A [`Discovery`] is a plain value that does no I/O. Inputs carry the time in milliseconds from a monotonic clock.

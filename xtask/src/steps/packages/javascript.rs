@@ -31,6 +31,7 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
         "bindings-js/scripts",
         "bindings-js/ts",
         "bindings-js/tsconfig.json",
+        "bindings-js/tsconfig.portable.json",
         "xtask/docs",
     ];
     let mut package = Step::build(Language::JavaScript, NPM_PACKAGE)
