@@ -184,7 +184,7 @@ pub fn drill_start(probe: &mut RawWorld) {
 #[wasm_bindgen]
 pub fn drill_schedule(probe: &RawWorld, len: usize) {
     text(len, |names| {
-        write_json(&probe.drill.as_ref().map(|drill| drill.schedule(names.split('\0'))))
+        write_json(&probe.drill.as_ref().map(|drill| drill.schedule(names.split('\0'))));
     });
 }
 

@@ -92,9 +92,10 @@ pub(crate) async fn with_runs(
 ) -> Result<Exit, Error> {
     let deployment = Deployment::new(arguments.world, None);
     let has_fixed_ports = deployment.ports.iter().any(|port| *port != 0);
+    let invalid_option = |message| Error::Invalid(format!("--{message}"));
     let jobs = concurrent_runs(arguments.jobs.map(usize::from), default_jobs.into(), has_fixed_ports)
-        .map_err(Error::Invalid)?;
-    let limit = time_limit(arguments.timeout).map_err(Error::Invalid)?;
+        .map_err(invalid_option)?;
+    let limit = time_limit(arguments.timeout).map_err(invalid_option)?;
     let (stopper, stop) = watch::channel(());
     let test = Arc::new(Test {
         worlds: Worlds::listen(deployment.clone(), Host::loopback(), 0).await?,

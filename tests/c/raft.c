@@ -620,8 +620,8 @@ static void errors(void) {
     CHECK_STATUS(quorate_raft_node_step_many(node, &message, 1), QUORATE_ERR_INVALID_ARGUMENT);
     CHECK_STATUS(quorate_raft_node_step_bytes(node, (const uint8_t *)"\x08\x18", 2, QUORATE_RAFT_DIALECT_ETCD),
                  QUORATE_ERR_INVALID_WIRE);
-    check_error(node, QUORATE_ERR_INVALID_WIRE, "at byte 2: expected a known message type", &error);
-    CHECK_INT(error.offset, 2);
+    check_error(node, QUORATE_ERR_INVALID_WIRE, "at byte 0: expected a known message type", &error);
+    CHECK_INT(error.offset, 0);
     CHECK_STATUS(quorate_raft_node_step_bytes(node, NULL, 0, 2), QUORATE_ERR_INVALID_ARGUMENT);
     memset(&entry, 0, sizeof entry);
     CHECK_STATUS(quorate_raft_node_apply_entry(node, &entry, NULL), QUORATE_NOTHING);

@@ -315,10 +315,10 @@ int main(void) {
     states(decoder, buffer);
     changes(decoder, buffer);
     of_each_dialect(decoder, buffer);
-    refuse(decoder, "08 18", 2, "at byte 2: expected a known message type");
-    refuse(decoder, "08", 1, "at byte 1: expected a complete varint");
-    refuse(decoder, "3a 05 08", 2, "at byte 2: expected as many bytes as declared");
-    refuse(decoder, "0f", 1, "at byte 1: expected a known wire type");
+    refuse(decoder, "08 18", 0, "at byte 0: expected a known message type");
+    refuse(decoder, "08", 1, "at byte 1: expected a well-formed message");
+    refuse(decoder, "3a 05 08", 2, "at byte 2: expected a well-formed message");
+    refuse(decoder, "0f", 1, "at byte 1: expected a well-formed message");
     torn(decoder);
     misuse(decoder, buffer);
     quorate_buffer_free(buffer);

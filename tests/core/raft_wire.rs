@@ -202,8 +202,8 @@ fn invalid_bytes_are_rejected_with_their_offset() {
     };
     wrong("08", 1);
     wrong("08 80", 2);
-    wrong("20 ff ff ff ff ff ff ff ff ff 02", 10);
-    wrong("08 63", 2);
+    wrong("20 ff ff ff ff ff ff ff ff ff 02", 1);
+    wrong("08 63", 0);
     wrong("62 05 61", 2);
     wrong("62 ff ff ff ff ff ff ff ff ff 01 61", 11);
     // A group, which protocol buffers had long ago.

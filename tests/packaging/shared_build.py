@@ -22,7 +22,9 @@ different = [
     f"{packages}: {crate} has the features [{enabled}]"
     for packages in sys.argv[1:]
     # The build script of raft-rs has its own copies of crates, which the core does not use.
-    for crate, enabled in sorted(features("--all-features", "--edges=no-build", *packages.split(), "-p", "quorate-whole") - wheel)
+    for crate, enabled in sorted(
+        features("--all-features", "--edges=no-build", *packages.split(), "-p", "quorate-whole") - wheel
+    )
     if crate in shared and not crate.startswith("quorate-whole")
 ]
 module = ["--target=wasm32-unknown-unknown", "--edges=no-dev", "-p", "quorate-js", "--no-default-features", "--features"]

@@ -29,7 +29,7 @@ const MAX_FILES = {
 /** Runs `program` in a new process. Returns the package's files, Node's modules and the sizes of the WebAssembly that it loaded. */
 async function observe(program, flags = []) {
   const source = `
-    const seen = { files: [], compiled: [], base64Decodings: 0 };
+    const seen = { files: [], compiled: [] };
     const inspector = new (process.getBuiltinModule("node:inspector").Session)();
     inspector.connect();
     inspector.on("Debugger.scriptParsed", ({ params }) => seen.files.push(...params.url.split("/quorate/dist/").slice(1)));
@@ -37,7 +37,6 @@ async function observe(program, flags = []) {
     WebAssembly.Module = new Proxy(WebAssembly.Module, {
       construct: (Module, [bytes]) => (seen.compiled.push(bytes.byteLength), new Module(bytes)),
     });
-    Uint8Array.fromBase64 = new Proxy(Uint8Array.fromBase64, { apply: (decode, _, [text]) => (seen.base64Decodings++, decode(text)) });
     (async () => {
       ${program};
       console.log(JSON.stringify({ ...seen, builtins: process.moduleLoadList }));
@@ -84,9 +83,11 @@ for (const [entry, limit] of Object.entries(MAX_FILES)) {
 test("Node unpacks embedded WebAssembly natively", async () => {
   const program = 'new (await import("quorate/resp")).Decoder()';
   const native = await observe(program, ["--no-addons"]);
-  assert.deepEqual([native.compiled.length, native.base64Decodings], [1, 0]);
+  assert.equal(native.compiled.length, 1);
+  assert.ok(native.builtins.includes("NativeModule zlib"));
   const portable = await observe(`delete process.getBuiltinModule; ${program}`, ["--no-addons"]);
-  assert.deepEqual([portable.compiled, portable.base64Decodings], [native.compiled, 1]);
+  assert.deepEqual(portable.compiled, native.compiled);
+  assertNotLoaded(portable, ["zlib"]);
 });
 
 test("a deployment without the .wasm files uses the embedded copies", (t) => {

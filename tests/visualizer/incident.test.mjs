@@ -37,7 +37,7 @@ test("every form of a Redis log gives the same report", async () => {
     ),
     byLine((line, port) => `[pod/${port}] 2026-12-17T14:45:38.725000000Z ${line}`),
     (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
-    (text) => Buffer.concat([Buffer.from(text), Buffer.of(0xe9, 0xff)]),
+    (text) => Buffer.from(text.replace(/.+/g, "Dec 17 14:45:38 k\xf6ln redis-sentinel[6]: $&"), "latin1"),
   ];
   const plain = await report(page, recorded("sentinel", [1, 2, 3]));
   assert.match(plain, SWITCHED);

@@ -8,7 +8,8 @@ import { compile } from "./wasm.js";
 
 const words = texts(
   {
-    title: (file: string, line: number, encoding: string) => `${file}, line ${String(line)}, is not text in ${encoding}`,
+    title: (file: string, line: number, encoding: string) =>
+      `${file}, line ${String(line)}, is not text in ${encoding}`,
     remedy: "Save the file as UTF-8, or choose the encoding that it was saved in.",
     encoding: "Encoding",
     open: "Open",

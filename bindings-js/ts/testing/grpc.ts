@@ -72,7 +72,11 @@ class Call implements Receiver {
   #isFlushing = false;
   #hasStatus = false;
 
-  constructor(stream: Http2.ServerHttp2Stream, headers: Http2.IncomingHttpHeaders, connect: (receiver: Receiver) => Link) {
+  constructor(
+    stream: Http2.ServerHttp2Stream,
+    headers: Http2.IncomingHttpHeaders,
+    connect: (receiver: Receiver) => Link,
+  ) {
     this.#stream = stream;
     this.#link = connect(this);
     const fields = Object.entries(headers).filter(([name]) => !name.startsWith(":"));

@@ -83,7 +83,11 @@ export async function storm(
   } = options;
   if (!(seeds >= 1)) throw new ArgumentError(`seeds must be at least 1, found ${String(seeds)}`);
   if (typeof incidents !== "boolean") throw new ArgumentError("a storm's option incidents must be true or false");
-  const [workers, limits, start] = [jobsOf({ ...settings, jobs, timeout }, STORM_JOBS), { timeout, strict }, readClock()];
+  const [workers, limits, start] = [
+    jobsOf({ ...settings, jobs, timeout }, STORM_JOBS),
+    { timeout, strict },
+    readClock(),
+  ];
   const attempt = async (run: PlannedRun): Promise<Run> => {
     const servers = await Servers.start(system, { ...settings, seed: run.seed });
     for (const [after, action] of run.faults.flat()) servers.after(after, action);

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import enum
 
-from ._pickles import publish
 from ._lazy import keep_first_copy
+from ._pickles import publish
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

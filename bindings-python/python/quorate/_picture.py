@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterator, Mapping
 from html import escape
 from typing import TYPE_CHECKING, Any
+
 from ._lazy import keep_first_copy
 
 if TYPE_CHECKING:
@@ -68,5 +69,6 @@ def _machine(machine: Mapping[str, Any], place: complex) -> str:
     fill, stroke = _LEADER if role in ("leader", "master") else "#fff", _INK if machine["up"] else _FAULT
     texts = "".join(f'<text y="{15 * (index - len(lines) / 2) + 9}">{line}</text>' for index, line in enumerate(lines))
     return f'<g transform="translate({_point(place)})"><circle r="{_RADIUS}" fill="{fill}" stroke="{stroke}"/>{texts}</g>'
+
 
 keep_first_copy(__name__)

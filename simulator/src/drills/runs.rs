@@ -3,8 +3,8 @@
 use alloc::format;
 use alloc::string::String;
 
+use crate::base::time::{MILLISECOND, SECOND, Time, print_time};
 use crate::world::World;
-use crate::{MILLISECOND, SECOND, Time, print_time};
 
 /// The real time in seconds after which a run fails. A storm in Python or JavaScript allows it only for its first run,
 /// and then uses [`FaultSearch::default_timeout`](crate::FaultSearch::default_timeout).
@@ -15,7 +15,7 @@ const MIN_TIMEOUT: Time = 10 * MILLISECOND;
 /// Returns the number of runs at a time: `asked`, or else `usual`. Runs on fixed ports take turns.
 ///
 /// # Errors
-/// A message for the user, if `asked` is 0, or above 1 with fixed ports.
+/// A message that starts with the option's name, if `asked` is 0, or above 1 with fixed ports.
 pub fn concurrent_runs(asked: Option<usize>, usual: usize, has_fixed_ports: bool) -> Result<usize, String> {
     match (asked, has_fixed_ports) {
         (Some(jobs @ 0), _) | (Some(jobs @ 2..), true) => {
@@ -29,7 +29,7 @@ pub fn concurrent_runs(asked: Option<usize>, usual: usize, has_fixed_ports: bool
 /// Returns the real time that a run may take, given the user's timeout.
 ///
 /// # Errors
-/// A message for the user, if that is too short.
+/// A message that starts with the option's name, if that is too short.
 pub fn time_limit(timeout: Option<Time>) -> Result<Time, String> {
     match timeout {
         None => Ok(RUN_TIMEOUT_S * SECOND),

@@ -21,7 +21,9 @@ export async function screenOf(
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     const { file = "", line = 0 } = error;
-    const isNoText = files.some(({ name, text }) => name === file && text.split("\n", line)[line - 1]?.includes(INVALID));
+    const isNoText = files.some(
+      ({ name, text }) => name === file && text.split("\n", line)[line - 1]?.includes(INVALID),
+    );
     return isNoText ? askForEncoding(file, line) : errorScreen(error);
   }
 }

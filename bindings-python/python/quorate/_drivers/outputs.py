@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import TypeAlias
+
 from .._lazy import keep_first_copy
 
 Parts: TypeAlias = list[bytes | memoryview]
@@ -16,5 +17,6 @@ class Write:
 
     link: int
     parts: Parts
+
 
 keep_first_copy(__name__)

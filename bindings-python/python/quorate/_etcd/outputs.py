@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from .._errors import RevisionError
-from .._records.revision import Response
 from .._lazy import keep_first_copy
+from .._records.revision import Response
 
 
 @dataclass(frozen=True, slots=True)

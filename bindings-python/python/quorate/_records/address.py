@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from .._pickles import publish
 from .._lazy import keep_first_copy
+from .._pickles import publish
 
 
 class Address(NamedTuple):  # {@members sentinel::Address}

@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 from .. import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
+from .._lazy import keep_first_copy
 from .._pickles import set_state
 from .address import Address
-from .._lazy import keep_first_copy
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
 Nodes: TypeAlias = Literal["all"] | Literal["primaries"] | Literal["replicas"]

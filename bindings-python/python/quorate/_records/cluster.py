@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
 from .._errors import ReplyError, RouteError
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish, set_state
 from .address import Address
 from .resp import Value
-from .._lazy import keep_first_copy
 
 if TYPE_CHECKING:
     from .._quorate import Router, SlotMap

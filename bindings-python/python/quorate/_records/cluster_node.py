@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, TypeAlias
 
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish
 from .._quorate import BusMessage, BusNode
 from .sentinel import Close as Close
 from .sentinel import Trace as Trace
-from .._lazy import keep_first_copy
 
 
 class Profile(enum.StrEnum):  # {@core cluster::node::Profile}

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from .._errors import OperationError
+from .._lazy import keep_first_copy
 from .address import Address
 from .cluster_planning import SlotMove
-from .._lazy import keep_first_copy
 
 NodeName: TypeAlias = str | tuple[str, int]
 """A node's ID, or its address as ``"host:port"`` or as a pair."""

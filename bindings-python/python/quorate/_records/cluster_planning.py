@@ -6,8 +6,8 @@ import typing  # noqa: F401  # `dataclass` fails if another thread is still load
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from .._pickles import own_classes, publish
 from .._lazy import keep_first_copy
+from .._pickles import own_classes, publish
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish
 from .address import Address
-from .._lazy import keep_first_copy
 
 __all__ = ["AwaitAgreement", "AwaitEpochs", "AwaitMigration", "Command", "MigrateKeys", "MigrateKeysInDatabases", "NodeSlots"]
 

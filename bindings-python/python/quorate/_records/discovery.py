@@ -9,9 +9,9 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from .. import _errors
 from .._errors import DiscoveryFailed
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish
 from .sentinel import Address, Close, Send, Trace
-from .._lazy import keep_first_copy
 
 __all__ = ["Close", "Send", "Trace"]
 

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from typing import TypeAlias
+
 from .._lazy import keep_first_copy
 
 

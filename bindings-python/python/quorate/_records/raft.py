@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
-from .._pickles import own_classes, publish
 from .._lazy import keep_first_copy
+from .._pickles import own_classes, publish
 
 if TYPE_CHECKING:
     from .._quorate import Entry, Message, Node, ReadyNode

@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
-from .._pickles import own_classes, publish
 from .._lazy import keep_first_copy
+from .._pickles import own_classes, publish
 
 
 class HistoryCause(enum.StrEnum):  # {@core replication::HistoryCause}

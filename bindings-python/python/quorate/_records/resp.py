@@ -9,10 +9,10 @@ from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from .._errors import ReplyError
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish
 from .._replies import Pairs, Push
 from .._replies import Request as Request
-from .._lazy import keep_first_copy
 
 
 @dataclass(frozen=True, slots=True)

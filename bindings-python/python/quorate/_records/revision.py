@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, is_dataclass
 from typing import Final, Literal, TypeAlias
 
 from .._errors import RevisionError
-from .._pickles import own_classes, publish
 from .._lazy import keep_first_copy
+from .._pickles import own_classes, publish
 
 Data: TypeAlias = bytes | bytearray | memoryview | str
 """A key or value as an argument. A `str` is encoded as UTF-8."""

@@ -7,9 +7,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias, TypedDict
 
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish
 from .address import Address as Address
-from .._lazy import keep_first_copy
 
 
 class Profile(enum.StrEnum):  # {@core sentinel::Profile}

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, Literal, NotRequired, TypeAlias, TypedDict
 
+from .._lazy import keep_first_copy
 from .._pickles import own_classes, publish, set_state
 from .sentinel import Status
-from .._lazy import keep_first_copy
 
 if TYPE_CHECKING:
     from .._quorate import World

@@ -115,7 +115,7 @@ impl Node {
             match field.strip_prefix("tls-port=") {
                 // A TLS-only server writes 0 as the plaintext port.
                 Some(tls_port) if port == 0 => {
-                    client_port = number(tls_port.as_bytes()).ok_or("expected a TLS port")?
+                    client_port = number(tls_port.as_bytes()).ok_or("expected a TLS port")?;
                 }
                 _ => peer.labels_mut().load(field)?,
             }

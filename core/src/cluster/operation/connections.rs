@@ -190,7 +190,7 @@ impl Connections {
     }
 
     pub(super) fn close_all(&mut self) {
-        for link in Vec::from_iter(self.open.iter().map(|(link, _)| *link)) {
+        for link in Vec::from_iter(self.open.keys().copied()) {
             self.close(link, "");
         }
     }

@@ -73,7 +73,7 @@ impl Surveyor {
             .filter_map(|node| Some((node.address.as_ref()?, node.hostname.as_ref())));
         let mut missing = BTreeMap::new();
         for (address, hostname) in given.chain(known).chain(listed) {
-            if self.answers.get(address).is_none() && self.failures.get(address).is_none() {
+            if !self.answers.contains_key(address) && !self.failures.contains_key(address) {
                 missing.entry(address).or_insert(hostname);
             }
         }
@@ -88,7 +88,7 @@ impl Surveyor {
     /// Returns the addresses of the members that have answered, and their lines about all other members.
     fn members(&self) -> (Vec<Address>, Vec<ClusterNode>) {
         let mut by_id = BTreeMap::new();
-        for (_, status) in self.answers.iter() {
+        for status in self.answers.values() {
             by_id.entry(status.id()).or_insert(status);
         }
         let known = self.known.iter().filter_map(|(_, node)| by_id.get(&&*node.id).copied());
@@ -107,7 +107,7 @@ impl Surveyor {
                 }
             }
         }
-        (members.iter().map(|(_, address)| (*address).clone()).collect(), absent)
+        (members.into_values().cloned().collect(), absent)
     }
 
     fn finish(&mut self, members: &[Address], mut absent: Vec<ClusterNode>) -> Survey {
