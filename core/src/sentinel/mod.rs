@@ -99,8 +99,8 @@ mod saved;
 mod scripts;
 
 pub use address::Address;
-pub use configuration::file::{driver_directives, rewrite_config};
 pub use configuration::settings::{Config, MasterConfig, Profile, Timing};
+pub use configuration::syntax::{driver_directives, rewrite_config};
 pub use election::quorum::{Quorum, check_quorum};
 pub use failover::state::FailoverState;
 pub use framed::Framed;

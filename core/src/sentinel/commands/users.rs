@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::table::{self, CATEGORIES, Command};
 use crate::added::Added;
 use crate::parts::part;
-use crate::sentinel::configuration::file::{HIDDEN, format_line};
+use crate::sentinel::configuration::syntax::{HIDDEN, format_line};
 use crate::sentinel::machine::Sentinel;
 use crate::text::glob;
 

@@ -6,8 +6,8 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::file::{self, Directive, REMOVED_MASTER, format_line};
 use super::settings::{MasterConfig, is_run_id};
+use super::syntax::{self, Directive, REMOVED_MASTER, format_line};
 use crate::sentinel::commands::sentinel::canonical_name;
 use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::monitoring::groups::AddError;
@@ -116,7 +116,7 @@ impl Sentinel {
 
     /// Loads the settings and the configuration lines.
     pub(crate) fn load(&mut self, lines: &[String], now: Millis) -> Result<(), Error> {
-        let mut directives = file::parse(lines)?;
+        let mut directives = syntax::parse(lines)?;
         // Apply global options, then masters and users, then per-master settings, regardless of their order in the
         // file.
         directives.sort_by_key(|line| match line.words.len() {
