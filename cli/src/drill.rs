@@ -1,8 +1,8 @@
 //! `quorate drill`. The simulator's `Drill` plans and judges the runs.
 
 use std::ffi::OsString;
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 use quorate_simulator::{Drill, DrillVerdict, FaultSearch, Rerun, SECOND, Time, print_time};
 use serde_json::json;
@@ -249,10 +249,11 @@ fn names_busy_port(output: &str) -> bool {
         .any(|words| output.contains(words))
 }
 
-fn write(path: Option<&Path>, report: &quick_junit::Report) -> Result<(), Error> {
+fn write(path: Option<&Path>, suite: &junit::Suite) -> Result<(), Error> {
     path.map_or(Ok(()), |path| {
-        let text = report.to_string().map_err(io::Error::other);
-        text.and_then(|text| fs::write(path, text))
+        suite
+            .to_xml()
+            .and_then(|xml| fs::write(path, xml))
             .map_err(Error::io(format!("cannot write {}", path.display())))
     })
 }

@@ -12,7 +12,7 @@ use crate::arguments::Run;
 use crate::error::{Error, Exit};
 
 /// Continues the advice to save a file as UTF-8.
-pub(crate) const ENCODING_HINT: &str = ", or name its encoding, as in --encoding windows-1252";
+pub(crate) const ENCODING_HINT: &str = ", or name its encoding, as in --encoding windows-1252 or --encoding utf-16le";
 /// The simulator's limit on a script.
 const MAX_SCRIPT: u64 = 1 << 30;
 /// The events of sentinels, cluster nodes and etcd members that mark the stages of a failover.
@@ -29,7 +29,10 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
     let name = arguments.script.display();
     let bytes = read(&arguments.script, MAX_SCRIPT).map_err(Error::io(format!("cannot read {name}")))?;
     let invalid = |reason: &dyn std::fmt::Display| Error::Invalid(format!("{name}: {reason}"));
-    let text = decode(&bytes, arguments.encoding).map_err(|error| invalid(&format!("{error}{ENCODING_HINT}")))?;
+    let text = decode(&bytes, arguments.encoding).map_err(|error| match error.is_marked {
+        true => invalid(&error),
+        false => invalid(&format!("{error}{ENCODING_HINT}")),
+    })?;
     let mut world = World::from_script(&text).map_err(|error| match error {
         quorate_simulator::Error::BrokenRulesAbsent(_) => invalid(&format!("{error}; `quorate lab FILE` can run it")),
         _ => invalid(&error),

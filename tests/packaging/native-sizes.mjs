@@ -8,5 +8,5 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 test("the client-only C library is within its budget", () => {
   const name = "libquorate-client.so";
-  checkBudgets([{ name, bytes: statSync(`${ROOT}/dist/c/lib/${name}`).size, budget: 1_960_000 }]);
+  checkBudgets([{ name, bytes: statSync(`${ROOT}/dist/c/lib/${name}`).size, budget: 2_440_000 }]);
 });

@@ -407,6 +407,14 @@ def test_check_reads_another_encoding_only_if_it_is_named(encoding, text, tmp_pa
     assert json.loads(quorate("check", tmp_path / "trace", "--encoding", encoding, "--json").stdout)["nodes"] == [text]
 
 
+@pytest.mark.parametrize(("content", "named"), [(b"\xef\xbb\xbfraft\n# caf\xe9", "UTF-8"), (b"\xff\xfe\n\0#", "UTF-16LE")])
+def test_a_file_that_contradicts_its_byte_order_mark_is_refused_for_that(content, named, tmp_path):
+    (tmp_path / "script").write_bytes(content)
+    ran = quorate("run", tmp_path / "script", "--encoding", "windows-1252")
+    assert f"line 2: expected text in {named}, which the file's byte order mark names" in ran.stderr
+    assert "--encoding" not in ran.stderr
+
+
 def test_an_unknown_encoding_is_refused():
     ran = quorate("run", "-", "--encoding", "klingon", input="raft\n")
     assert (ran.returncode, "expected an encoding such as" in ran.stderr) == (2, True)

@@ -93,8 +93,14 @@ def test_an_unjudged_incident_gives_3_a_remedy_and_an_error_in_junit(tmp_path):
     program = python("for _ in range(20): call('INCR n'), wait()")
     done = quorate("drill", "redis", "--incident", "idle-restart,long-outage", "--junit", tmp_path / "out.xml", *program)
     assert (done.returncode, "1 passed, 0 failed, 1 inconclusive\nFor a verdict, keep" in done.stdout) == (3, True), done.stdout
-    suite = ElementTree.parse(tmp_path / "out.xml").find("testsuite")
+    suite = ElementTree.parse(tmp_path / "out.xml").getroot()
     assert (suite.get("errors"), [result.tag for case in suite for result in case]) == ("1", ["error"])
+
+
+def test_junit_keeps_a_stack_trace_and_replaces_what_xml_cannot_hold(tmp_path):
+    program = r"""import os; os.write(1, b"<&\tat Foo\xef\xbf\xbf\x1b]0;title\nnext line\n"); exit(1)"""
+    quorate("drill", "redis", "--junit", tmp_path / "out.xml", "--", sys.executable, "-c", program)
+    assert "<&\tat Foo\ufffd\ufffd]0;title\nnext line" in ElementTree.parse(tmp_path / "out.xml").find(".//failure").text
 
 
 def test_an_interrupt_prints_the_finished_rows(tmp_path):
@@ -112,7 +118,7 @@ time.sleep(1000 * (open("runs").read() == "xxx"))
         result = json.loads(process.communicate(timeout=PATIENCE)[0])
     assert (process.returncode, result["verdict"]) == (128 + signal.SIGTERM, "inconclusive")
     assert [(row["incident"], row["verdict"]) for row in result["rows"]] == [("idle-restart", "passed")]
-    cases = ElementTree.parse(tmp_path / "out.xml").find("testsuite")
+    cases = ElementTree.parse(tmp_path / "out.xml").getroot()
     assert [(case.get("name"), len(case)) for case in cases] == [("idle-restart", 0), ("interrupted", 1)]
 
 

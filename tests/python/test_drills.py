@@ -52,7 +52,7 @@ def test_the_command_gives_json_junit_and_a_line_that_repeats_a_failure(tmp_path
     rows = json.loads(done.stdout)["rows"]
     assert (done.returncode, [(row["incident"], row["verdict"]) for row in rows]) == (1, VERDICTS)
     assert rows[1]["recovery_ms"] >= 250
-    failed, passed = ElementTree.parse(tmp_path / "out.xml").find("testsuite")
+    failed, passed = ElementTree.parse(tmp_path / "out.xml").getroot()
     assert ("<gave up> &" in failed[0].text, len(passed)) == (True, 0)
     again = quorate(*shlex.split(rows[0]["repeat"])[1:]).stdout
     assert "restart: stopped working after LOADING from machine 1" in again

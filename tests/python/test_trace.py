@@ -150,3 +150,9 @@ def test_the_command_prints_the_verdict_and_exits_with_it(arguments, code, text)
     run = subprocess.run(command, cwd=EXAMPLE / "samples", input=lines, capture_output=True, text=True, check=False)
     assert run.returncode == code
     assert text in run.stdout + run.stderr
+
+
+def test_an_event_with_an_escaped_byte_is_refused():
+    text = b'caf\xe9\n{"raft":"crash","node":"n\xe9"}\n'.decode("utf-8", "surrogateescape")
+    with pytest.raises(ValueError, match=":2: the event is not valid text"):
+        check(text)

@@ -11,8 +11,15 @@ pub(crate) type Object<'a> = (Map<String, Value>, &'a [u8]);
 /// Copying from a web page may put this in place of each space.
 const NO_BREAK_SPACE: &[u8] = "\u{a0}".as_bytes();
 
-/// The key that marks an event, as it looks when UTF-16 without a byte order mark is read as UTF-8.
-const WIDE_MARKER: &[u8] = b"\"\0r\0a\0f\0t\0\"";
+/// The key that marks an event, as it looks in the wrong encoding: UTF-16 read as UTF-8, and UTF-8 read as UTF-16, in
+/// both byte orders and at both alignments. Two tools that append to one file can leave both encodings in it.
+const MISREAD_MARKERS: [&str; 5] = [
+    "\"\0r\0a\0f\0t\0\"",
+    "\u{7222}\u{6661}\u{2274}",
+    "\u{6172}\u{7466}\u{3a22}",
+    "\u{2272}\u{6166}\u{7422}",
+    "\u{7261}\u{6674}\u{223a}",
+];
 
 /// Why a line cannot be read.
 pub(crate) enum Fault {
@@ -52,7 +59,12 @@ impl Scanner {
         // The end of a file may be in the middle of a character.
         let line = line.strip_suffix(b"\0").unwrap_or(line);
         let (mut objects, mut rest) = (Vec::new(), line);
-        if memchr(0, line).is_some() && memmem::find(line, WIDE_MARKER).is_some() {
+        let is_plain = line.is_ascii() && memchr(0, line).is_none();
+        if !is_plain
+            && MISREAD_MARKERS
+                .iter()
+                .any(|marker| memmem::find(line, marker.as_bytes()).is_some())
+        {
             return Err(Fault::NotText);
         }
         while let Some(marker) = self.markers(rest).next() {

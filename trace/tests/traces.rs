@@ -334,7 +334,13 @@ fn an_event_that_is_no_text_is_refused_with_its_line() {
         .flat_map(u16::to_le_bytes)
         .collect();
     let regional = [good.as_bytes(), b"{\"raft\":\"crash\",\"node\":\"caf\xe9\"}\n"].concat();
-    for bytes in [unmarked, regional] {
+    let appended = |to_bytes: fn(u16) -> [u8; 2], indent: &str| -> Vec<u8> {
+        let first = format!("\u{feff}{good}");
+        let second = format!("{indent}{good}").into_bytes();
+        first.encode_utf16().flat_map(to_bytes).chain(second).collect()
+    };
+    let mixed = ["", " "].map(|indent| [appended(u16::to_le_bytes, indent), appended(u16::to_be_bytes, indent)]);
+    for bytes in [unmarked, regional].into_iter().chain(mixed.into_iter().flatten()) {
         let error = Trace::parse(&[("a", good.as_bytes()), ("b", &bytes)]).err().unwrap();
         assert_eq!(
             error.to_string(),

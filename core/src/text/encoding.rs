@@ -39,13 +39,18 @@ pub struct UnknownEncoding(String);
 
 /// The error of [`decode`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}: expected text in {encoding}; save the file as UTF-8")]
+#[error(
+    "line {line}: expected text in {encoding}{}; save the file as UTF-8",
+    if *.is_marked { ", which the file's byte order mark names" } else { "" }
+)]
 #[non_exhaustive]
 pub struct NotText {
     /// The 1-based number of the line with the first invalid byte.
     pub line: usize,
     /// The encoding that was expected.
     pub encoding: Encoding,
+    /// Whether a byte order mark chose that encoding, so that naming another has no effect.
+    pub is_marked: bool,
 }
 
 /// Decodes a file that must be text throughout. A byte order mark selects UTF-8 or UTF-16, and is dropped. Without one,
@@ -64,10 +69,13 @@ pub struct NotText {
 pub fn decode(bytes: &[u8], encoding: Encoding) -> Result<String, NotText> {
     let text = decode_marked(bytes, encoding);
     let invalid = super::all_lines(&text).find(|(_, line)| line.contains('\0'));
-    match invalid {
-        Some((line, _)) => Err(NotText { line, encoding }),
-        None => Ok(text),
-    }
+    let Some((line, _)) = invalid else { return Ok(text) };
+    let marked = encoding_rs::Encoding::for_bom(bytes).map(|(marked, _)| Encoding(marked));
+    Err(NotText {
+        line,
+        encoding: marked.unwrap_or(encoding),
+        is_marked: marked.is_some(),
+    })
 }
 
 /// Decodes a file like [`decode`], but replaces each invalid sequence with NUL. Unlike U+FFFD, that is in no valid

@@ -4,13 +4,15 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
+use quorate::text::{Encoding, decode};
+
 pub(crate) struct NodesFile(pub(crate) PathBuf);
 
 impl NodesFile {
     /// Returns the file's contents, or `None` on the first start.
     pub(crate) fn read(&self) -> io::Result<Option<String>> {
-        match fs::read_to_string(&self.0) {
-            Ok(text) => Ok(Some(text)),
+        match fs::read(&self.0) {
+            Ok(bytes) => decode(&bytes, Encoding::default()).map(Some).map_err(io::Error::other),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),
         }

@@ -9,6 +9,7 @@ use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use quorate::sentinel::{Config, driver_directives, rewrite_config};
+use quorate::text::{Encoding, decode};
 
 pub(crate) struct ConfigFile {
     path: PathBuf,
@@ -89,7 +90,8 @@ impl ConfigFile {
 }
 
 fn read_lines(path: &Path) -> io::Result<Vec<String>> {
-    Ok(fs::read_to_string(path)?.lines().map(str::to_owned).collect())
+    let text = decode(&fs::read(path)?, Encoding::default()).map_err(io::Error::other)?;
+    Ok(text.lines().map(str::to_owned).collect())
 }
 
 /// Returns an unpredictable number, from the standard library's random hash keys.

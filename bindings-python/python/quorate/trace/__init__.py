@@ -163,7 +163,8 @@ def check(trace: str | bytes | Mapping[str, str | bytes]) -> Report:
 
 def _encode(content: object) -> bytes:
     if isinstance(content, str):
-        return content.encode("utf-8", "replace")
+        # A lone surrogate stays invalid, so that two names that differ only in one cannot pass for the same.
+        return content.encode("utf-8", "surrogatepass")
     if isinstance(content, bytes):
         return content
     raise TypeError(f"expected a file's content as str or bytes, found {type(content).__name__}")

@@ -48,6 +48,13 @@ impl Raft {
         self.send(MessageKind::TimeoutNow, to);
     }
 
+    /// Ends a transfer whose target a membership change has removed or demoted.
+    pub(crate) fn abort_transfer_to_non_voter(&mut self) {
+        if self.transferee != NONE && !self.members.config.is_voter(self.transferee) {
+            self.transferee = NONE;
+        }
+    }
+
     /// Forwards a transfer request from a follower to the leader. `from` remains the transfer target.
     pub(crate) fn forward_transfer(&mut self, message: &Message) -> Result<(), Error> {
         let term = self.term;

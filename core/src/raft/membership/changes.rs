@@ -149,8 +149,6 @@ impl Raft {
             self.release_postponed_reads();
             self.answer_confirmed_reads();
         }
-        if self.transferee != NONE && !self.members.config.is_voter(self.transferee) {
-            self.transferee = NONE;
-        }
+        self.abort_transfer_to_non_voter();
     }
 }

@@ -38,12 +38,10 @@ impl Sentinel {
     fn handle(&mut self, index: usize, now: Millis) {
         self.reconnect(index, now);
         self.send_periodic(index, now);
+        self.leave_tilt_if_over(now);
         if self.tilt.is_on {
-            if now.saturating_sub(self.tilt.since) < self.config.timing.tilt_period {
-                self.schedule.wake(index);
-                return;
-            }
-            self.leave_tilt();
+            self.schedule.wake(index);
+            return;
         }
         self.check_subjectively_down(index, now);
         let mut needs_next_tick = false;

@@ -44,7 +44,11 @@ impl Sentinel {
         self.trace(|_| Trace::Tilted { until });
     }
 
-    pub(crate) fn leave_tilt(&mut self) {
+    /// Leaves TILT mode once the clock has been steady for the whole period.
+    pub(crate) fn leave_tilt_if_over(&mut self, now: Millis) {
+        if !self.tilt.is_on || now.saturating_sub(self.tilt.since) < self.config.timing.tilt_period {
+            return;
+        }
         self.tilt.edit().is_on = false;
         self.event(EventKind::TiltOver, None, "#tilt mode exited".to_owned());
     }
