@@ -48,6 +48,11 @@ impl Raft {
         self.send(MessageKind::TimeoutNow, to);
     }
 
+    /// Ends a transfer that has taken an election timeout (rule 32).
+    pub(crate) fn abort_overdue_transfer(&mut self) {
+        self.transferee = NONE;
+    }
+
     /// Ends a transfer whose target a membership change has removed or demoted.
     pub(crate) fn abort_transfer_to_non_voter(&mut self) {
         if self.transferee != NONE && !self.members.config.is_voter(self.transferee) {

@@ -37,9 +37,8 @@ impl Raft {
             if self.role == Role::Leader && self.members.get(self.id()).is_none() {
                 self.become_follower(self.term, NONE);
             }
-            // Rule 32: abort a leadership transfer that takes longer than an election timeout.
             if self.role == Role::Leader {
-                self.transferee = NONE;
+                self.abort_overdue_transfer();
             }
         }
         // Rule 25: the proposal may have been refused during a transfer, and an idle group applies nothing more.
