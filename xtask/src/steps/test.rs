@@ -45,7 +45,7 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
     });
     match (is_quick, only.is_none() && named.is_empty()) {
         (true, true) => plan::announce("Running the quick tests", "about 5 minutes", &steps),
-        (false, true) => plan::announce("Running all tests", "about 35 minutes", &steps),
+        (false, true) => plan::announce("Running all tests", "about 60 minutes", &steps),
         (_, false) => {}
     }
     Ok(run(steps, progress))
