@@ -107,7 +107,7 @@ def fill() -> None:
         server.hset("hash", mapping=HASH)
         server.rpush("list", *LIST)
     with blocking.connect(f"redis-cluster://{peers.HOST}:{Setup('cluster').port}") as cluster:
-        cluster.pipeline(["SET", key, SHORT] for key in KEYS)
+        cluster.pipeline([["SET", key, SHORT] for key in KEYS], transaction=False)
 
 
 async def open_async_clients(workload: Workload, stack: AsyncExitStack) -> dict[str, Callable[..., Any]]:

@@ -54,7 +54,7 @@ def _measure_blocking(url: str, key: str) -> None:
     def run_tenth() -> None:
         for _ in range(TENTH // 10):
             redis.get(key)
-            redis.pipeline([["GET", key]] * 9)
+            redis.pipeline([["GET", key]] * 9, transaction=False)
 
     with blocking.connect(url) as redis:
         _measure(run_tenth)

@@ -185,6 +185,14 @@ impl RawClient {
         }))
     }
 
+    /// The inbox holds the commands, each prefixed with its argument count.
+    pub fn submit_transaction_in(&mut self, session: f64, len: usize, now: f64) -> f64 {
+        let client = &mut self.client;
+        request_id(Arguments::read(len, |arguments| {
+            client.submit_transaction_in(session as u64, &arguments.commands(), now as u64)
+        }))
+    }
+
     pub fn end_session(&mut self, session: f64, now: f64) -> bool {
         or_report(self.client.end_session(session as u64, now as u64)).is_some()
     }
@@ -240,6 +248,10 @@ impl RawClient {
 
     pub fn trust_settings(&mut self) {
         self.client.trust_settings();
+    }
+
+    pub fn wind_down(&mut self) -> bool {
+        self.client.wind_down()
     }
 
     pub fn track_peers(&mut self) {

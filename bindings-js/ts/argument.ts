@@ -4,8 +4,7 @@ import { ArgumentError, checkData, describe, isBytes } from "./error.js";
 
 /**
  * An argument of a command. Text goes out as UTF-8, numbers in decimal without an exponent, which read back as the same double. A name that is no text
- * comes from a decoder as a `Uint8Array`, and goes out as it came; a lone surrogate in a string stands for no byte, and goes out as U+FFFD, as
- * `TextEncoder` has it.
+ * comes from a decoder as a `Uint8Array`, and goes out as it came; a lone surrogate in a string stands for no byte, and is refused.
  */
 export type CommandArgument = string | Uint8Array | number | bigint;
 
@@ -15,7 +14,8 @@ export type CommandArgument = string | Uint8Array | number | bigint;
  * @throws {ArgumentError} for what is neither text, bytes nor a number.
  */
 export function sentFor(argument: CommandArgument, what = "an argument"): string | Uint8Array {
-  if (typeof argument === "string" || isBytes(argument)) return argument;
+  if (typeof argument === "string" ? argument.isWellFormed() : isBytes(argument)) return argument as string | Uint8Array;
+  if (typeof argument === "string") checkData(argument, what);
   if (typeof argument === "number") return decimal(argument);
   if (typeof argument === "bigint") return argument.toString();
   throw new ArgumentError(`${what} must be a string, a Uint8Array, a number or a bigint, found ${describe(argument)}`);
@@ -31,7 +31,7 @@ export function sentForAll(argv: Iterable<CommandArgument>, what: string, index?
   for (let at = 0; at < all.length; at += 1) {
     const argument = all[at]!;
     if (typeof argument === "number") all[at] = decimal(argument);
-    else if (typeof argument !== "string" && !isBytes(argument)) all[at] = sentFor(argument, `${nameOf(what, index)}[${at}]`);
+    else if (typeof argument === "string" ? !argument.isWellFormed() : !isBytes(argument)) all[at] = sentFor(argument, `${nameOf(what, index)}[${at}]`);
   }
   return all as (string | Uint8Array)[];
 }
@@ -65,7 +65,7 @@ export function dataOf(args: Iterable<Data>, what: string): Data[] {
   const all = checkList(args, what, "strings and Uint8Arrays");
   for (let at = 0; at < all.length; at += 1) {
     const each = all[at];
-    if (typeof each !== "string") checkData(each, `${what}[${at}]`);
+    if (typeof each !== "string" || !each.isWellFormed()) checkData(each, `${what}[${at}]`);
   }
   return all;
 }

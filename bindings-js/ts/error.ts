@@ -134,6 +134,8 @@ export function checkData(data: unknown, what: string): asserts data is Uint8Arr
   if (typeof data !== "string" && !isBytes(data)) {
     throw new ArgumentError(`${what} must be a string or a Uint8Array, found ${describe(data)}`);
   }
+  // Its replacement, U+FFFD, would make different keys equal.
+  if (typeof data === "string" && !data.isWellFormed()) throw new ArgumentError(`${what} has half of a surrogate pair, which UTF-8 cannot hold`);
 }
 
 /** The text or the bytes of whatever has any: of an `ArrayBuffer`, a `DataView` and every typed array, too. */

@@ -64,10 +64,10 @@ mod as_serde {
 
     /// The serde newtype names of fields added in version 2, 3 and so on. The reader uses them to skip fields that an
     /// older state lacks.
-    pub(crate) const NAMES: [&str; 4] = ["Added", "Added3", "Added4", "Added5"];
+    pub(crate) const NAMES: [&str; 5] = ["Added", "Added3", "Added4", "Added5", "Added6"];
 
     /// Their names while they have their default values. From version 4 on, an earlier version can hold such a state.
-    pub(crate) const UNUSED: [&str; 4] = ["Unused", "Unused3", "Unused4", "Unused5"];
+    pub(crate) const UNUSED: [&str; 5] = ["Unused", "Unused3", "Unused4", "Unused5", "Unused6"];
 
     impl<T: Serialize + Default + PartialEq, const SINCE: usize> Serialize for Added<T, SINCE> {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

@@ -32,6 +32,9 @@ pub enum Error {
     /// The client was [closed](crate::Redis::close), or its tokio runtime has shut down.
     #[error("the client was closed")]
     Closed,
+    /// A subscriber was 128 MiB behind, and messages were dropped here. Later ones can still be read.
+    #[error("the reader was 128 MiB behind, and messages were dropped; read on to get the others")]
+    Missed,
 }
 
 impl Error {
@@ -56,7 +59,7 @@ impl Error {
         match self {
             Self::Client(error) | Self::Unreachable { error, .. } => error.may_be_done(),
             Self::Closed | Self::Type(_) => true,
-            Self::Url(_) | Self::Reply(_) => false,
+            Self::Url(_) | Self::Reply(_) | Self::Missed => false,
         }
     }
 }

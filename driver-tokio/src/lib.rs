@@ -181,6 +181,33 @@ impl Redis {
         observed!(self, batch("MULTI", commands), self.submit(submit)?)
     }
 
+    /// Watches `keys`, and runs the commands that `plan` returns as a transaction. Returns the reply of `EXEC`.
+    ///
+    /// `plan` reads on the session that it gets. It is called again if a key has changed, or if a failover has come
+    /// before the transaction.
+    ///
+    /// # Errors
+    /// Those of `plan`, and the same as for [`call`](Self::call).
+    pub async fn watch<K: AsRef<[u8]>, A: AsRef<[u8]>>(
+        &self,
+        keys: &[K],
+        mut plan: impl AsyncFnMut(&Session) -> Result<Vec<Vec<A>>, Error>,
+    ) -> Result<Value, Error> {
+        let watch = Vec::from_iter([&b"WATCH"[..]].into_iter().chain(keys.iter().map(AsRef::as_ref)));
+        loop {
+            let session = self.session();
+            let attempt = async {
+                session.call(&watch).await?;
+                session.transaction(&plan(&session).await?).await
+            };
+            match attempt.await {
+                Ok(Value::Null | Value::NullArray) => {}
+                Err(Error::Client(error)) if error.code() == "session_lost" && !error.may_be_done() => {}
+                result => return result,
+            }
+        }
+    }
+
     /// Subscribes to a channel or a pattern until the returned [`Messages`] is dropped. Up to `limit` unread messages
     /// are buffered; pass [`Messages::DEFAULT_LIMIT`] so that a burst fits. While the buffer is full, new ones are
     /// dropped, and an event says so.
@@ -250,6 +277,15 @@ impl Session {
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_in(self.id, argv, now);
         observed!(self.redis, command(argv), self.redis.submit(submit)?)
+    }
+
+    /// Runs a transaction like [`Redis::transaction`]. The reply is null if a watched key has changed.
+    ///
+    /// # Errors
+    /// The same as for [`Redis::call`].
+    pub async fn transaction<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Value, Error> {
+        let submit = |client: &mut Client, now| client.submit_transaction_in(self.id, commands, now);
+        observed!(self.redis, batch("MULTI", commands), self.redis.submit(submit)?)
     }
 }
 

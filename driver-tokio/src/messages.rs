@@ -29,6 +29,10 @@ pub struct Message {
 pub(crate) struct Counters {
     unread_bytes: AtomicUsize,
     dropped: AtomicU64,
+    /// The numbers of messages that were buffered and read, and the first of these at a gap that is not reported yet.
+    buffered: AtomicU64,
+    taken: AtomicU64,
+    gap_at: AtomicU64,
     interruptions: AtomicU64,
     /// Signalled when a server refuses to resume the subscription.
     refused: Notify,
@@ -47,15 +51,33 @@ impl Counters {
             && self.unread_bytes.load(Ordering::Relaxed) >= MAX_UNREAD_BYTES;
         let Some(room) = buffer.try_reserve().ok().filter(|_| !is_full) else {
             self.dropped.fetch_add(1, Ordering::Relaxed);
+            if is_full {
+                _ = self.gap_at.compare_exchange(
+                    0,
+                    self.buffered.load(Ordering::Relaxed),
+                    Ordering::Relaxed,
+                    Ordering::Relaxed,
+                );
+            }
             return false;
         };
         self.unread_bytes.fetch_add(message.size(), Ordering::Relaxed);
+        self.buffered.fetch_add(1, Ordering::Relaxed);
         room.send(message.clone());
         true
     }
 
     fn read(&self, message: Option<Message>) -> Option<Message> {
-        message.inspect(|message| _ = self.unread_bytes.fetch_sub(message.size(), Ordering::Relaxed))
+        message.inspect(|message| {
+            self.unread_bytes.fetch_sub(message.size(), Ordering::Relaxed);
+            self.taken.fetch_add(1, Ordering::Relaxed);
+        })
+    }
+
+    /// Returns true once, when the reader has reached a gap.
+    fn take_gap(&self) -> bool {
+        let is_reached = (1..=self.taken.load(Ordering::Relaxed)).contains(&self.gap_at.load(Ordering::Relaxed));
+        is_reached && self.gap_at.swap(0, Ordering::Relaxed) > 0
     }
 
     pub(crate) fn interrupt(&self, is_refused: bool) {
@@ -137,8 +159,11 @@ impl Messages {
     ///
     /// # Errors
     /// [`Error::Closed`]. [`Error::Client`] once for each refusal to resume the subscription, such as `NOPERM`; the
-    /// client keeps trying, so a later call may succeed.
+    /// client keeps trying, so a later call may succeed. [`Error::Missed`] once at a gap under the default limit.
     pub async fn recv(&mut self) -> Result<Message, Error> {
+        if self.counters.take_gap() {
+            return Err(Error::Missed);
+        }
         loop {
             let mut refused = pin!(self.counters.refused.notified());
             let next = poll_fn(|context| match self.messages.poll_recv(context) {

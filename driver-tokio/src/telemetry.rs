@@ -203,6 +203,7 @@ fn describe_error(error: &Error) -> Vec<KeyValue> {
     let kind = match error {
         Error::Client(error) | Error::Unreachable { error, .. } => error.code(),
         Error::Closed => "closed",
+        Error::Missed => "full",
         Error::Reply(text) => match text.split(' ').next().filter(|word| is_server_error_code(word)) {
             Some(code) => {
                 let with_code = |key| KeyValue::new(key, code.to_owned());

@@ -6,6 +6,7 @@ mod client_cache;
 mod client_cluster_broadcasts;
 mod client_cluster_scan;
 mod client_cluster_sessions;
+mod client_commands;
 mod client_deployments;
 mod client_direct_sends;
 mod client_failover_time;
@@ -13,11 +14,13 @@ mod client_guarantees;
 mod client_large_values;
 mod client_observation;
 mod client_options;
+mod client_outcomes;
+mod client_primary;
 mod client_random;
 #[path = "client_servers.rs"]
 mod client_servers;
 mod client_signs;
-mod client_wait_outages;
+mod client_wait;
 #[path = "cluster_bus.rs"]
 mod cluster_bus;
 #[path = "cluster_commands.rs"]

@@ -643,7 +643,10 @@ fn a_session_allows_watch_and_ends_when_its_connection_closes() {
     client.closed(2, 0).expect("it stood");
     assert_eq!(
         drained(&mut client),
-        [Said::Failed(multi, unknown("MULTI")), Said::Ended(session)]
+        [
+            Said::Failed(multi, Error::SessionLost(Address::new("db", 6379))),
+            Said::Ended(session)
+        ]
     );
     assert_eq!(say(&mut client, &["EXEC"]), Err(Error::SessionLost(address())));
     client.end_session(session, 0).expect("it is not over");

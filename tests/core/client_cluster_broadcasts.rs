@@ -203,12 +203,16 @@ fn a_flush_keeps_its_place_in_a_pipeline_after_a_failover_or_a_new_shard() {
 fn a_pipeline_with_an_invalid_command_does_not_run_its_flush() {
     for invalid in [&["RENAME", "foo", "bar"][..], &["GET"]] {
         let mut net = idle("ab");
+        // The server is asked about an arity before that is refused.
+        let accepted = net
+            .client
+            .submit_all(&[vec!["FLUSHALL"], invalid.to_vec()], net.now)
+            .map_or(0, Iterator::count);
+        let ended = net.settle(&mut cluster);
         assert!(
-            net.client
-                .submit_all(&[vec!["FLUSHALL"], invalid.to_vec()], net.now)
-                .is_err()
+            ended.len() == accepted && ended.iter().all(|(_, result)| result.is_err()),
+            "{ended:?}"
         );
-        assert_eq!(net.settle(&mut cluster), []);
         assert!(!net.asked.iter().any(|it| it.ends_with("FLUSHALL")));
     }
 }

@@ -148,23 +148,27 @@ fn scripts_functions_and_flushes_before_the_first_key_reach_its_node() {
 }
 
 #[test]
-fn kills_invalid_commands_and_later_flushes_stay_on_one_node() {
-    for commands in ["SCRIPT KILL", "KEYS,GET bar", "GET bar,FLUSHDB", "MULTI,FLUSHDB,EXEC"] {
+fn kills_and_later_scripts_stay_on_one_node_and_a_later_flush_is_refused() {
+    for commands in ["SCRIPT KILL", "GET bar,SCRIPT LOAD 1"] {
         assert_eq!(run(commands, true, &mut servers).1, [commands, ""]);
     }
+    let mut net = connected("redis-cluster://a:1");
+    let session = net.client.session();
+    submit_all(&mut net, session, "GET bar");
+    assert!(net.client.submit_in(session, &["FLUSHDB"], net.now).is_err());
 }
 
 #[test]
-fn dbsize_and_wait_before_the_first_key_cover_every_primary() {
+fn dbsize_before_the_first_key_covers_every_primary() {
     let (replies, _) = run(
-        "DBSIZE,FLUSHDB,WAIT 1 9,GET bar",
+        "DBSIZE,FLUSHDB,GET bar",
         true,
-        &mut |address, command| match command == "DBSIZE" || command.starts_with("WAIT") {
+        &mut |address, command| match command == "DBSIZE" {
             true => Some(if address == "a:1" { ":2\r\n" } else { ":1\r\n" }.into()),
             false => servers(address, command),
         },
     );
-    assert_eq!(replies, ["3", "OK", "1", "a"]);
+    assert_eq!(replies, ["3", "OK", "a"]);
 }
 
 #[test]
@@ -281,22 +285,22 @@ fn cancelling_a_blocked_command_closes_its_sessions_connection() {
 }
 
 #[test]
-fn a_malformed_multi_or_discard_does_not_change_where_a_flush_goes() {
-    for (commands, at_b) in [
-        ("MULTI,DISCARD BAD,FLUSHDB,DISCARD", ""),
-        ("MULTI BAD,FLUSHDB", "FLUSHDB"),
-    ] {
-        assert_eq!(run(commands, true, &mut servers).1[1], at_b);
-    }
+fn a_malformed_multi_or_discard_does_not_change_whether_a_flush_is_refused() {
+    assert_eq!(run("MULTI BAD,FLUSHDB", true, &mut servers).1[1], "FLUSHDB");
+    let mut net = connected("redis-cluster://a:1?seed=2");
+    let session = net.client.session();
+    submit_all(&mut net, session, "MULTI,DISCARD BAD");
+    net.settle(&mut servers);
+    assert!(net.client.submit_in(session, &["FLUSHDB"], net.now).is_err());
 }
 
 #[test]
 fn a_session_without_a_key_tries_each_primary() {
-    for (dead, expected) in [("a", "OK"), ("b", "OK"), ("", "session_lost")] {
+    for (dead, expected) in [("a", "OK"), ("b", "OK"), ("", "timed_out")] {
         let mut net = connected("redis-cluster://a:1?seed=2");
         let session = net.client.session();
         submit_all(&mut net, session, "PUBLISH c 1");
-        let replies = net.wait(1_000, &mut |at, command| {
+        let replies = net.wait(if dead.is_empty() { 60_000 } else { 1_000 }, &mut |at, command| {
             servers(at, command).filter(|_| !at.starts_with(dead))
         });
         assert_eq!(results(replies), [expected]);

@@ -157,10 +157,11 @@ fn a_slow_sentinel_is_used_if_its_timeout_allows() {
         let mut net = net(&format!("redis-sentinel://s1,s2?master=orders{query}"));
         net.submit("GET a");
         net.wait(900, &mut |_, command| command.is_empty().then(String::new));
-        assert_eq!(
-            net.asked.iter().any(|asked| asked.starts_with("s2:26379: SENTINEL")),
-            moves_on
-        );
+        let lookups = net
+            .asked
+            .iter()
+            .filter(|asked| asked.starts_with("s1:26379: SENTINEL GET"));
+        assert_eq!(lookups.count() > 1, moves_on);
     }
 }
 

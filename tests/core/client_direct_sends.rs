@@ -25,7 +25,7 @@ fn run(url: &str, steps: &[(u8, usize, u64)]) -> Vec<String> {
         let pipeline = [vec!["INCR", key], vec!["DEL", "foo"], vec!["DECR", key]];
         match action {
             0..=2 => pending.extend([net.submit(&format!("SET {key} {step}"))]),
-            3 => pending.extend([net.submit(&format!("MSET foo {step} bar {step}"))]),
+            3 => pending.extend([net.submit("DEL foo bar")]),
             4 | 5 => pending.extend(net.client.submit_all(&pipeline, net.now).unwrap()),
             6 => _ = pending.pop_last().map(|request| net.client.cancel(request, net.now)),
             7 => is_b_silent = true,

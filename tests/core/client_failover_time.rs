@@ -295,12 +295,9 @@ fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
         }
         net.submit("GET a");
         net.wait(down_ms, &mut servers(false));
+        assert!(net.asked.contains(&"s3:26379: SUBSCRIBE +promoted-slave".into()));
         assert!(
-            net.asked
-                .contains(&"s3:26379: SUBSCRIBE +switch-master +promoted-slave".into())
-        );
-        assert!(
-            is_dead || lookups(&net) as u64 <= 1 + down_ms / 2_000,
+            is_dead || lookups(&net) as u64 <= 3 * (1 + down_ms / 2_000),
             "{:?}",
             net.asked
         );
@@ -312,7 +309,7 @@ fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
             assert_eq!(results(net.settle(&mut servers(is_promoted))), expected, "{down_ms}");
         }
         net.wait(6_000, &mut |address, command| sentinel(address, command, "m2:1"));
-        assert_eq!(net.client.stats().connections, 3);
+        assert_eq!(net.client.stats().connections, 4);
     }
 }
 

@@ -10,7 +10,7 @@ use crate::client_servers::{Net, OK, cluster, sentinel};
 const READONLY: &str = "-READONLY You can't write against a read only replica.\r\n";
 pub(crate) const LOADING: &str = "-LOADING wait\r\n";
 
-type Ended = Vec<(u64, Result<String, Error>)>;
+pub(crate) type Ended = Vec<(u64, Result<String, Error>)>;
 
 pub(crate) fn net(url: &str) -> Net {
     let mut net = Net::new(url);
@@ -369,7 +369,7 @@ fn one_half_open_connection_gets_the_idle_ones_checked() {
     net.settle(&mut nodes);
     net.half_open.extend(net.links.keys());
     net.submit("SET bar 1");
-    assert_eq!(results(net.wait(60_000, &mut nodes)), ["unknown_outcome"]);
+    assert_eq!(results(net.wait(60_000, &mut nodes)), ["timed_out"]);
     write_everywhere(&mut net);
     assert_eq!(results(net.wait(1_000, &mut nodes)), ["OK"; 64]);
 }
@@ -401,7 +401,7 @@ fn a_client_that_inherits_from_a_connected_one_waits_for_its_servers() {
 #[test]
 fn a_blocked_call_waits_while_its_server_lives_and_ends_when_it_freezes() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
-        for (in_session, command) in [(false, "BLPOP b 0"), (true, "BLPOP b 0"), (false, "WAIT 1 0")] {
+        for (in_session, command) in [(false, "BLPOP b 0"), (true, "BLPOP b 0")] {
             let mut net = connected(url);
             let session = net.client.session();
             match in_session {
@@ -981,7 +981,7 @@ fn an_option_that_would_have_no_effect_is_refused() {
 
 #[test]
 fn a_write_that_times_out_in_a_cluster_says_so() {
-    for (command, code) in [("SET foo 1", "unknown_outcome"), ("MSET foo 1 bar 1", "parts_failed")] {
+    for (command, code) in [("SET foo 1", "timed_out"), ("DEL foo bar", "parts_failed")] {
         let mut net = connected("redis-cluster://a:1?timeout_ms=500");
         net.submit(command);
         let error = only_error(net.wait(1_000, &mut server(|address, _| (address == "a:1").then(|| OK.into()))));
@@ -1008,7 +1008,7 @@ fn a_close_during_the_tls_handshake_suggests_a_full_server() {
 #[test]
 fn a_split_command_names_the_error_of_its_failed_part() {
     let mut net = connected("redis-cluster://a:1");
-    net.submit("MSET foo 1 bar 1");
+    net.submit("DEL foo bar");
     let mut answer = server(|address, _| Some(if address == "a:1" { OK } else { "-OOM no memory\r\n" }.into()));
     let error = only_error(net.settle(&mut answer));
     assert!(error.to_string().contains("OOM no memory"), "{error}");
@@ -1036,8 +1036,8 @@ fn a_session_names_why_it_has_no_connection() {
         net.hello = "-ERR max number of clients reached\r\n";
         let session = net.client.session();
         net.client.submit_in(session, &["WATCH", "bar"], 0).unwrap();
-        let error = only_error(net.settle(&mut cluster));
-        assert_eq!(error.code(), "session_lost");
+        let error = only_error(net.wait(60_000, &mut cluster));
+        assert_eq!(error.code(), "timed_out");
         assert!(error.to_string().contains("max number"), "{url}: {error}");
         assert!(!matches!(error, Error::SessionMoved { .. }));
     }
@@ -1144,16 +1144,6 @@ fn replicated(address: &str, command: &str) -> Option<String> {
     }
 }
 
-/// Returns a client that has used `WAIT`, and has written since.
-fn with_unconfirmed_write(url: &str) -> Net {
-    let mut net = connected(url);
-    for command in ["SET bar 0", "WAIT 1 100", "SET bar 1"] {
-        net.submit(command);
-        assert!(net.settle(&mut replicated)[0].1.is_ok());
-    }
-    net
-}
-
 #[test]
 fn a_half_open_connection_is_closed_after_its_session_has_ended() {
     let mut net = net("redis://a:1");
@@ -1173,10 +1163,11 @@ fn a_half_open_connection_is_closed_after_its_session_has_ended() {
 #[test]
 fn a_half_open_connection_is_closed_after_its_write_and_its_wait_have_timed_out() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
-        let mut net = with_unconfirmed_write(url);
+        let mut net = connected(url);
+        pipeline(&mut net, &["SET bar 1", "WAIT 1 100"]);
+        net.settle(&mut replicated);
         net.half_open.extend(net.links.keys());
-        net.submit("WAIT 1 100");
-        net.submit("SET bar 2");
+        pipeline(&mut net, &["SET bar 2", "WAIT 1 100"]);
         assert_eq!(net.wait(120_000, &mut replicated).len(), 2, "{url}");
         assert_eq!((net.unanswered.len(), net.client.next_tick_ms()), (0, None), "{url}");
     }
@@ -1250,42 +1241,6 @@ fn a_sentinels_error_reply_is_not_explained_by_another_sentinels_failure() {
     assert!(text.ends_with("sentinel s2:26379 replied \"NOAUTH\""), "{text}");
 }
 
-#[test]
-fn a_wait_names_a_refused_login() {
-    for url in ["redis://a:1", "redis-cluster://a:1"] {
-        let mut net = connected(url);
-        close_all(&mut net);
-        net.hello = "-WRONGPASS invalid username-password pair\r\n";
-        net.submit("WAIT 1 100");
-        let error = only_error(net.wait(1_000, &mut replicated));
-        assert!(error.to_string().contains("WRONGPASS"), "{url}: {error}");
-    }
-}
-
-#[test]
-fn a_wait_covers_the_writes_before_a_long_wait_that_was_cancelled() {
-    for url in ["redis://a:1", "redis-cluster://a:1"] {
-        let mut net = with_unconfirmed_write(url);
-        let wait = net.submit("WAIT 1 0");
-        net.wait(60_000, &mut server(|_, command| (command == "PING").then(|| OK.into())));
-        net.client.cancel(wait, net.now).unwrap();
-        // A timer runs before the next connection is established.
-        net.submit("GET bar");
-        let mut link = None;
-        while let Some(output) = net.client.poll() {
-            if let Output::Connect { link: new, .. } = output {
-                link = Some(new);
-            }
-        }
-        net.client.tick(net.now);
-        net.settle(&mut replicated);
-        net.links.insert(link.unwrap(), "a:1".into());
-        net.client.connected(link.unwrap(), net.now).unwrap();
-        net.submit("WAIT 1 0");
-        assert_eq!(results(net.wait(1_000, &mut replicated)), ["a", "1"], "{url}");
-    }
-}
-
 fn run_session(net: &mut Net, commands: &[&str]) {
     let session = net.client.session();
     for argv in split(commands) {
@@ -1297,21 +1252,25 @@ fn run_session(net: &mut Net, commands: &[&str]) {
 }
 
 #[test]
-fn sessions_reuse_a_connection_only_if_nothing_is_left_on_it() {
+fn sessions_reuse_a_connection_once_nothing_is_left_on_it() {
     let mut net = connected("redis://a:1");
     for _ in 0..3 {
         run_session(&mut net, &["WATCH k", "MULTI", "SET k 1", "EXEC"]);
         run_session(&mut net, &["WATCH k", "UNWATCH"]);
     }
     assert_eq!(net.links.keys().collect::<Vec<_>>(), [&1, &2]);
-    for commands in [
-        &["WATCH k"][..],
-        &["MULTI"],
-        &["WATCH k", "EXEC"],
-        &["WATCH k", "MULTI", "UNWATCH"],
+    for (commands, reset) in [
+        (&["WATCH k"][..], "UNWATCH"),
+        (&["MULTI"], "DISCARD"),
+        (&["WATCH k", "EXEC"], "UNWATCH"),
+        (&["WATCH k", "MULTI", "UNWATCH"], "DISCARD"),
     ] {
         run_session(&mut net, commands);
-        assert_eq!(net.links.len(), 1, "{commands:?}");
+        assert_eq!(
+            (net.links.len(), net.asked.last()),
+            (2, Some(&format!("a:1: {reset}"))),
+            "{commands:?}"
+        );
     }
 }
 

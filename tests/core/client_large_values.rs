@@ -52,13 +52,12 @@ fn a_command_whose_arguments_the_client_must_read_takes_no_references() {
     for (command, indexes) in [
         ("SET foo value", &[1][..]),
         ("HSET foo a b", &[3, 2]),
-        ("MSET foo 1 bar 2", &[2]),
+        ("MSET foo 1 {foo}2 2", &[2]),
         ("RENAME foo bar", &[2]),
         ("BLPOP foo 1", &[2]),
         ("HGET foo field", &[2]),
         ("SORT foo STORE bar", &[3]),
         ("EVAL source 1 foo value", &[4]),
-        ("UNKNOWN foo value", &[2]),
     ] {
         assert_eq!(net.submit_by_reference(command, indexes), Ok(None), "{command}");
     }
@@ -67,6 +66,7 @@ fn a_command_whose_arguments_the_client_must_read_takes_no_references() {
         assert_eq!(not_empty, Ok(None));
     }
     assert_eq!(net.settle(&mut |_, command| panic!("{command}")), []);
+    assert_eq!(net.submit_by_reference("UNKNOWN foo value", &[2]), Ok(None));
 }
 
 #[test]

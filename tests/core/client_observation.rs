@@ -161,7 +161,10 @@ fn a_resubscription_is_reported_but_not_the_first_subscription() {
     close_all(&mut net);
     net.wait(100, &mut confirm);
     net.events.retain(|event| event.kind == EventKind::Resubscribe);
-    assert_eq!(log(&mut net), [r#"info resubscribed to "a\nb" at a:1"#]);
+    assert_eq!(
+        log(&mut net),
+        [r#"warning resubscribed to "a\nb" at a:1; messages may have been missed"#]
+    );
 }
 
 #[test]
@@ -336,16 +339,13 @@ fn a_busy_client_does_not_survey_the_sentinels() {
     let master = *net.links.iter().find(|(_, address)| *address == "m:1").unwrap().0;
     let mut delayed = |address: &str, command: &str| sentinel(address, command, "m:1").filter(|_| address != "m:1");
     net.submit("GET a");
+    let connections = net.endpoints.len();
     for _ in 0..50 {
         net.submit("GET a");
         net.wait(100, &mut delayed);
         net.client.received(master, OK.as_bytes(), net.now).unwrap();
     }
-    assert!(
-        net.endpoints.iter().all(|(address, ..)| address != "s2:26379"),
-        "{:?}",
-        net.endpoints
-    );
+    assert_eq!(net.endpoints.len(), connections, "{:?}", net.endpoints);
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn background_attempts_end_when_no_commands_come() {
 fn failing_fast_keeps_other_shards_and_replicas_and_follows_a_failover() {
     let mut net = connected("redis-cluster://a:1?fail_fast=1&reads=any");
     lose(&mut net, "a:1");
-    net.submit("MSET foo 1 bar 1");
+    net.submit("DEL foo bar");
     assert!(only_error(net.wait(1_000, &mut election(true, 0, 1))).may_be_done());
     for (epoch, write) in [(1, "unreachable"), (2, "OK")] {
         net.wait(500, &mut election(true, 0, epoch));
@@ -219,6 +219,11 @@ fn a_cluster_pipeline_may_be_done_only_if_a_command_was_written() {
         pipeline(&mut net, &["INCR bar", &format!("INCR {key}")]);
         let ended = net.wait(1_000, &mut election(true, 0, 1));
         let error = ended.into_iter().find_map(|(_, result)| result.err()).unwrap();
-        assert_eq!(error.may_be_done(), key == "foo", "{error}");
+        let was_written = net.asked.iter().any(|asked| asked.contains("INCR"));
+        assert_eq!(
+            (error.may_be_done(), was_written),
+            (was_written, key == "foo" && option != "fail_fast=1"),
+            "{error}"
+        );
     }
 }

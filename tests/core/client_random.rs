@@ -61,7 +61,7 @@ impl Run {
             4 => client.submit_nodes([Nodes::All, Nodes::Primaries][choice % 2], now),
             5 => client.submit(&["BLPOP", "bar", "1"], now),
             6 => Ok(client.subscribe(Channels::Named, b"c", now)),
-            14 => client.submit(&["WAIT", "1", ["5", "9"][choice % 2]], now),
+            14 => client.submit(&["DEL", ["foo", "bar"][choice % 2]], now),
             15 => {
                 let pipeline = [vec!["SET", "foo", &mark], vec!["WAIT", "1", "5"], vec!["GET", "foo"]];
                 return self.pending.extend(client.submit_all(&pipeline, now).unwrap());
@@ -173,8 +173,6 @@ proptest! {
         prop_assert!(run.writes.values().all(|count| *count == 1), "{:?}", run.writes);
         prop_assert!(!run.writes.contains_key(""), "a placeholder was sent");
 
-        // A WAIT without a caller keeps the shared connection until another command needs that.
-        run.pending.extend([run.net.submit("DEL foo"), run.net.submit("DEL bar")]);
         run.wait(60_000, Servers::Healthy);
         let (mut lost, is_silent) = (run.net.unanswered.clone(), run.is_silent);
         run.wait(60_000, Servers::Healthy);

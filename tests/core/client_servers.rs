@@ -200,6 +200,8 @@ pub(crate) fn sentinel(address: &str, command: &str, master: &str) -> Option<Str
     Some(match command {
         _ if address.ends_with(":26379") => match command {
             "SENTINEL GET-MASTER-ADDR-BY-NAME orders" => array(&[host, port]),
+            // The names of the servers count the failovers.
+            "SENTINEL MASTER orders" => array(&["config-epoch", &host[1..]]),
             _ if command.starts_with("SENTINEL GET-MASTER") => "*-1\r\n".into(),
             _ if command.starts_with("SUBSCRIBE") => "*3\r\n$9\r\nsubscribe\r\n$1\r\na\r\n:1\r\n".into(),
             _ => "*0\r\n".into(),
@@ -338,7 +340,7 @@ fn cluster_commands_are_routed_by_key_and_cross_slot_ones_are_rejected() {
 }
 
 #[test]
-fn moved_redirects_a_command_but_ends_a_session() {
+fn moved_redirects_a_command_and_a_new_session_but_ends_one_that_watches() {
     let mut net = Net::new("redis-cluster://a:1");
     net.submit("PING");
     net.settle(&mut cluster);
@@ -354,8 +356,16 @@ fn moved_redirects_a_command_but_ends_a_session() {
     let mut net = Net::new("redis-cluster://a:1");
     let session = net.client.session();
     let watch = net.client.submit_in(session, &["WATCH", "foo"], 0).expect("a session");
-    let ended = net.settle(&mut moved);
-    assert_matches!(&ended[..], [(request, Err(Error::SessionMoved { .. }))] if *request == watch);
+    assert_eq!(net.settle(&mut moved), [(watch, Ok("\"OK\"".into()))]);
+    let get = net.client.submit_in(session, &["GET", "foo"], 0).expect("a session");
+    let ended = net.settle(&mut |address, command| {
+        if command == "GET foo" {
+            Some("-MOVED 12182 b:1\r\n".into())
+        } else {
+            cluster(address, command)
+        }
+    });
+    assert_matches!(&ended[..], [(request, Err(Error::SessionMoved { .. }))] if *request == get);
     let refused = net.client.submit_in(session, &["GET", "foo"], 0);
     assert_matches!(refused, Err(Error::SessionLost(_)));
 

@@ -11,19 +11,19 @@ fn keys(line: &str) -> Vec<String> {
 
 #[test]
 fn the_command_table_is_sorted_and_complete() {
-    // Counts are those of a live 7.0.15, and what 8.8.0 and Valkey 9.1.2 have beside.
-    assert_eq!(CommandInfo::ALL.len(), 366 + 80);
+    // Counts are those of a live 7.0.15, and what 8.12.2 and Valkey 9.2.2 have beside.
+    assert_eq!(CommandInfo::ALL.len(), 366 + 136);
     assert!(CommandInfo::ALL.is_sorted_by_key(|info| info.name));
     let movable = CommandInfo::ALL.iter().filter(|info| info.is(CommandFlag::Movablekeys));
-    assert_eq!(movable.count(), 25 + 1);
+    assert_eq!(movable.count(), 25 + 3);
     let policy = |policy| {
         CommandInfo::ALL
             .iter()
             .filter(|info| info.request_policy == policy)
             .count()
     };
-    assert_eq!(policy(RequestPolicy::AllShards), 20 + 2);
-    assert_eq!(policy(RequestPolicy::AllNodes), 12 + 5 + 4);
+    assert_eq!(policy(RequestPolicy::AllShards), 20 + 5);
+    assert_eq!(policy(RequestPolicy::AllNodes), 12 + 5 + 6);
     assert_eq!(policy(RequestPolicy::MultiShard), 7 + 1);
     let sums = CommandInfo::ALL
         .iter()

@@ -966,44 +966,6 @@ fn a_deadline_error_says_whether_a_write_may_have_run() {
 // ---- commands of the whole cluster
 
 #[test]
-fn a_scan_goes_from_node_to_node() {
-    let mut router = ready(config());
-    let page = |cursor: &str, key: &str| {
-        let keys = Value::Array([Value::bulk(key)].into());
-        Value::Array([Value::bulk(cursor), keys].into())
-    };
-    let (mut cursor, mut asked) = ("0".to_string(), Vec::new());
-    // What the nodes answer: two pages of the first, one of the second.
-    for answer in ["17", "0", "0"] {
-        let argv = ["SCAN", &cursor, "COUNT", "10"];
-        router.submit(&argv, 0).expect("a command");
-        let [sent] = &drain(&mut router)[..] else {
-            panic!("one send")
-        };
-        let (id, rest) = sent.split_once(' ').expect("an id");
-        asked.push(rest.to_string());
-        router
-            .reply(id.parse().expect("a number"), page(answer, "k"), 0)
-            .expect("it is under way");
-        let Some(RouterOutput::Done {
-            reply: Ok(Value::Array(reply)),
-            ..
-        }) = router.poll()
-        else {
-            panic!("a reply")
-        };
-        cursor = String::from_utf8(reply[0].as_bytes().expect("a cursor").to_vec()).expect("digits");
-    }
-    assert_eq!(
-        asked,
-        ["a:1 SCAN 0 COUNT 10", "a:1 SCAN 17 COUNT 10", "b:1 SCAN 0 COUNT 10"]
-    );
-    assert_eq!(cursor, "0");
-    router.submit(&["SCAN", "x"], 0).expect("the server refuses it");
-    assert!(drain(&mut router)[0].ends_with("a:1 SCAN x"));
-}
-
-#[test]
 fn any_node_may_give_the_random_key() {
     let mut router = ready(config());
     let mut found = Vec::new();

@@ -15,43 +15,87 @@ use quorate::sentinel::{Address, Config as SentinelConfig, MasterConfig, Sentine
 const PRIMARY: ReadPreference = ReadPreference::Primary;
 const REPLICA: ReadPreference = ReadPreference::Replica;
 
-// ---- sentinels, in order (G: step 1)
+// ---- the choice among the sentinels (G: step 1)
 
 #[test]
-fn sentinels_are_tried_in_order_and_the_first_to_answer_moves_to_the_front() {
-    let mut net = Net::new(|config| config.listeners = 0);
-    net.sentinels[0].up = false;
-    net.ask(PRIMARY);
-    assert_eq!(net.asked, [sentinel(0), sentinel(1)]);
-    assert_eq!(net.events, [Event::Resolved(at(1), NodeRole::Primary)]);
-    net.asked.clear();
-    net.ask(PRIMARY);
-    assert_eq!(net.asked, [sentinel(1)]);
-    assert_eq!(net.discovery.sentinels(), [sentinel(1), sentinel(0), sentinel(2)]);
+fn all_sentinels_are_asked_at_once_and_a_silent_one_does_not_slow_the_start() {
+    for silent in 0..3 {
+        let mut net = Net::new(|config| config.listeners = 0);
+        net.sentinels[silent].silent = true;
+        let begin = net.now;
+        net.ask(PRIMARY);
+        assert_eq!(net.asked, [sentinel(0), sentinel(1), sentinel(2)]);
+        net.run(1_000);
+        assert_eq!(net.events, [Event::Resolved(at(1), NodeRole::Primary)]);
+        assert_eq!(net.answered_at - begin, 20);
+        assert_ne!(net.discovery.sentinels()[0], sentinel(silent));
+    }
+}
+
+/// Both servers call themselves primary, as they do in a partition.
+fn split(answers: [(u8, Option<u64>); 3], change: impl FnOnce(&mut Config)) -> Net {
+    let mut net = Net::new(change);
+    net.nodes[1].role = NodeRole::Primary;
+    for (sentinel, (primary, epoch)) in net.sentinels.iter_mut().zip(answers) {
+        (sentinel.primary, sentinel.epoch) = (Some(at(primary)), epoch);
+    }
+    net
 }
 
 #[test]
-fn a_stale_sentinel_does_not_hide_the_primary() {
-    for (give_up_after_ms, is_old_primary_up) in [(10_000, false), (10_000, true), (0, false), (0, true)] {
-        let mut net = Net::new(|config| (config.listeners, config.give_up_after_ms) = (0, Some(give_up_after_ms)));
-        net.fail_over(2);
-        net.nodes[0].up = is_old_primary_up;
-        net.sentinels[0].primary = Some(at(1));
-        net.ask(PRIMARY);
-        net.run(1_000);
-        assert_eq!(net.events, [Event::Resolved(at(2), NodeRole::Primary)]);
-        assert_eq!(net.asked, [sentinel(0), sentinel(1)]);
+fn the_newest_configuration_is_followed_or_else_the_majority() {
+    let (old, new) = ((1, Some(4)), (2, Some(5)));
+    for mut answers in [[old, new, new], [old, old, new], [(1, None), (2, None), (2, None)]] {
+        for _ in 0..3 {
+            answers.rotate_left(1);
+            // With one configured sentinel, the others are learned and asked in the same round.
+            for configured in [1, 3] {
+                let mut net = split(answers, |config| config.sentinels.truncate(configured));
+                net.sentinels[0].others_down = true;
+                net.ask(PRIMARY);
+                assert_eq!(net.events, [Event::Resolved(at(2), NodeRole::Primary)], "{answers:?}");
+            }
+        }
     }
 }
 
 #[test]
-fn a_request_with_one_round_asks_each_misleading_sentinel_once() {
+fn only_a_majority_leads_back_to_an_older_epoch() {
+    let mut net = split([(1, Some(4)), (2, Some(5)), (2, Some(5))], |config| {
+        config.listeners = 0;
+    });
+    net.ask(PRIMARY);
+    (net.sentinels[1].up, net.sentinels[2].up) = (false, false);
+    net.ask(PRIMARY);
+    assert_eq!(net.events, vec![Event::Resolved(at(2), NodeRole::Primary); 2]);
+
+    // The sentinels have been set up anew.
+    net.point_to(1);
+    for sentinel in &mut net.sentinels {
+        (sentinel.up, sentinel.epoch) = (true, Some(0));
+    }
+    net.ask(PRIMARY);
+    assert_eq!(net.events.last(), Some(&Event::Resolved(at(1), NodeRole::Primary)));
+}
+
+#[test]
+fn a_forbidden_epoch_is_not_asked_for_again() {
+    let mut net = split([(1, None); 3], |config| config.listeners = 0);
+    net.ask(PRIMARY);
+    net.ask(PRIMARY);
+    let asked = net.questions.iter().filter(|question| question.contains(" MASTER "));
+    assert_eq!((asked.count(), net.events.len()), (3, 2));
+}
+
+#[test]
+fn a_request_with_one_round_lets_each_misleading_sentinel_win_the_tie_once() {
     let mut net = Net::new(|config| (config.listeners, config.give_up_after_ms) = (0, Some(0)));
     net.nodes[0].up = false;
     net.ask(PRIMARY);
     net.run(5_000);
     assert_eq!(net.events, [Event::Failed(Failure::NodeUnreachable { address: at(1) })]);
-    assert_eq!(net.asked, [sentinel(0), sentinel(1), sentinel(2)]);
+    let first = net.asked.chunks(3).map(|round| round[0].clone());
+    assert_eq!(Vec::from_iter(first), [sentinel(0), sentinel(1), sentinel(2)]);
 }
 
 #[test]
@@ -72,7 +116,7 @@ fn dead_sentinels_are_not_learned_and_only_a_few_are_kept() {
 }
 
 #[test]
-fn a_sentinel_that_is_silent_costs_no_more_than_its_timeout() {
+fn one_reachable_sentinel_is_enough_after_one_timeout() {
     let mut net = Net::new(|config| config.listeners = 0);
     net.sentinels[0].silent = true;
     net.sentinels[1].silent = true;
@@ -82,12 +126,12 @@ fn a_sentinel_that_is_silent_costs_no_more_than_its_timeout() {
     net.run(1_000);
     assert_eq!(
         (net.events.as_slice(), net.answered_at - begin),
-        (&[Event::Resolved(at(1), NodeRole::Primary)][..], 1_000)
+        (&[Event::Resolved(at(1), NodeRole::Primary)][..], 500)
     );
 }
 
 #[test]
-fn discovered_sentinels_are_tried_after_configured_ones() {
+fn discovered_sentinels_replace_configured_ones_that_are_gone() {
     let mut net = Net::new(|config| {
         config.sentinels.truncate(1);
         config.listeners = 0;
@@ -97,7 +141,7 @@ fn discovered_sentinels_are_tried_after_configured_ones() {
     net.sentinels[0].up = false;
     net.asked.clear();
     net.ask(PRIMARY);
-    assert_eq!(net.asked, [sentinel(0), sentinel(1)]);
+    assert_eq!(net.events, vec![Event::Resolved(at(1), NodeRole::Primary); 2]);
 }
 
 #[test]
@@ -260,7 +304,7 @@ fn every_new_connection_queries_a_sentinel() {
     net.nodes[1].role = NodeRole::Primary;
     net.nodes[0].role = NodeRole::Replica;
     net.ask(PRIMARY);
-    assert_eq!(net.asked.len(), 2);
+    assert_eq!(net.asked.len(), 6);
     assert_eq!(net.events.last(), Some(&Event::Resolved(at(2), NodeRole::Primary)));
 }
 
@@ -271,7 +315,7 @@ fn concurrent_requests_share_one_sentinel_query() {
         net.discovery.request(PRIMARY, net.now).expect("there is room");
     }
     net.settle();
-    assert_eq!((net.asked.len(), net.events.len()), (1, 20));
+    assert_eq!((net.asked.len(), net.events.len()), (3, 20));
 }
 
 // ---- changes (G: connection pools, and Pub/Sub)
@@ -503,7 +547,10 @@ fn nat_mapping_applies_to_connections_but_not_to_events() {
     net.alias(&outside, 1);
     net.alias_sentinel(&Address::new("203.0.113.7", 7_026), 0);
     net.ask(PRIMARY);
-    assert_eq!(net.asked, [Address::new("203.0.113.7", 7_026)]);
+    assert_eq!(
+        net.asked,
+        [Address::new("203.0.113.7", 7_026), sentinel(1), sentinel(2)]
+    );
     assert_eq!(net.connected_to, [outside]);
     assert_eq!(
         net.events,
@@ -552,11 +599,8 @@ fn sentinel_replicas_falls_back_to_sentinel_slaves() {
     net.sentinels.iter_mut().for_each(|sentinel| sentinel.is_old = true);
     let link = net.ask(ReadPreference::Replica);
     assert!([at(2), at(3)].map(Some).contains(&net.address_of(link)));
-    assert_eq!(
-        net.questions[2..],
-        ["SENTINEL REPLICAS mymaster", "SENTINEL SLAVES mymaster"]
-    );
-    assert_eq!(net.asked.len(), 1, "the first sentinel had the answer");
+    assert!(net.questions.contains(&"SENTINEL SLAVES mymaster".into()));
+    assert_eq!(net.asked.len(), 3, "the first round had the answer");
 }
 
 /// redis-py asks `SENTINEL MASTERS` and takes no master that is down: for the whole outage it says that there is none. And during the
@@ -566,11 +610,6 @@ fn lookup_uses_get_master_addr_by_name_which_works_during_sdown() {
     let mut net = Net::new(|_| {});
     net.ask(PRIMARY);
     assert_eq!(net.questions[0], "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
-    assert!(
-        net.questions
-            .iter()
-            .all(|question| !question.starts_with("SENTINEL MASTER"))
-    );
 
     // A real machine in that state: it leads the failover, or follows one, and calls the old primary down.
     let mut config = SentinelConfig::new("0123456789012345678901234567890123456789", 42);

@@ -20,7 +20,7 @@ const TREES: [Tree; 3] = [
     Tree {
         source: "core/src",
         root: &["client"],
-        layers: "reports settings connections cluster context credentials failover waits sessions requests \
+        layers: "reports settings connections cluster context credentials failover sessions requests \
                  subscriptions timeouts machine",
         exception: None,
     },

@@ -94,9 +94,11 @@ fn the_state_hash_is_that_of_the_saved_fields() {
 
 #[test]
 fn a_partly_received_reply_is_continued() {
-    let mut discovery = Framed::<Discovery>::from_state(&sample("checksummed/discovery")).unwrap();
-    discovery.received(1, &ANSWERS[RECEIVED..], 1).unwrap();
-    assert_connects_to_the_master(&mut discovery);
+    for name in ["checksummed/discovery", "3/discovery-checksummed"] {
+        let mut discovery = Framed::<Discovery>::from_state(&sample(name)).unwrap();
+        discovery.received(1, &ANSWERS[RECEIVED..], 1).unwrap();
+        assert_connects_to_the_master(&mut discovery);
+    }
 }
 
 #[test]

@@ -44,7 +44,7 @@ function generator(seed) {
     return pick(...leaves, ...(depth < 4 ? nested : []))();
   }
 
-  const text = () => pick("a", "a", "é", "€", "😀", "\ud800").repeat(below(pick(4, 40, 40, 400, 20_000)));
+  const text = () => pick("a", "a", "é", "€", "😀").repeat(below(pick(4, 40, 40, 400, 20_000)));
   const argument = () =>
     pick(
       text,
@@ -53,7 +53,7 @@ function generator(seed) {
       () => below(1_000) / 8,
       () => BigInt(below(9)),
     )();
-  return { replies: () => many(20, () => reply()), command: () => ["RPUSH", "key", ...many(below(12), argument)] };
+  return { replies: () => many(20, () => reply()), command: () => ["RPUSH", "key", ...many(1 + below(12), argument)] };
 }
 
 /** Returns a client whose connection 1 is established and idle. */

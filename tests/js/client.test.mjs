@@ -55,10 +55,10 @@ test("subscriptions, sessions and the clock", () => {
   client.received(2, bytes(">3\r\n+subscribe\r\n+news\r\n:1\r\n>3\r\n+message\r\n+news\r\n$2\r\nhi\r\n"), 2);
   const [done, message] = client.drainAll();
   assert.deepEqual([done.request, message.channel, message.pattern], [begun, "news", undefined]);
-  // The other connection was never made.
+  // The other connection was never made, so the session tries again.
   assert.equal(client.nextTickMs, 5001);
   client.tick(5001);
-  assert.deepEqual(client.drainAll().map(({ kind }) => kind), ["close", "failed", "ended"]);
+  assert.deepEqual(client.drainAll().map(({ kind }) => kind), ["close", "connect"]);
 });
 
 test("what is no URL, no command or no client any more", () => {

@@ -48,6 +48,7 @@ for (const [kind, type] of Object.entries(KINDS)) {
 
 for (const [name, received] of [
   ["checksummed/discovery", 12],
+  ["3/discovery-checksummed", 12],
   ["3/discovery-from-rust", 0],
   ["3/discovery-from-c", 0],
   ["3/discovery-unicode-16", 0],

@@ -274,7 +274,7 @@ test("arguments are texts, bytes and numbers, and names that are no text go out 
   decoder.feed(Buffer.from("$4\r\ncaf\xe9\r\n", "latin1"));
   assert.equal(sent(decoder.poll()), "$4\r\ncaf\xe9\r\n");
   // A lone surrogate stands for no byte.
-  assert.equal(sent("\ud800"), "$3\r\n\xef\xbf\xbd\r\n");
+  assert.throws(() => sent("\ud800"), /surrogate/);
   decoder.free();
 });
 

@@ -177,7 +177,7 @@ def test_primary_is_resolved_and_verified_with_role() -> None:
             assert address == A
         case other:
             raise AssertionError(other)
-    assert it.opened == [S1, A]
+    assert it.opened == [S1, S2, S3, A]
     assert it.discovery.handed_out == [HandedOut(link, A, "primary")]
     assert it.discovery.primary == A
     assert it.of(PrimaryChanged) == [PrimaryChanged(None, A)]
@@ -188,17 +188,17 @@ def test_primary_is_resolved_and_verified_with_role() -> None:
 def test_last_responsive_sentinel_is_asked_first() -> None:
     it = net({S2: Sentinel(), S3: Sentinel()})
     assert isinstance(it.ask(), Resolved)
-    assert it.opened == [S1, S2, A]
+    assert it.opened == [S1, S2, S3, A]
     assert it.discovery.sentinels[0] == S2
     it.opened.clear()
     assert isinstance(it.ask(), Resolved)
     assert it.opened[0] == S2, "an address is asked for each time, and not remembered"
 
 
-def test_unresponsive_sentinel_is_skipped_after_its_timeout() -> None:
+def test_unresponsive_sentinel_does_not_slow_the_answer() -> None:
     it = net({S1: None, S2: Sentinel()}, sentinel_timeout_ms=300)
     assert isinstance(it.ask(), Resolved)
-    assert it.now == 300
+    assert it.now == 20
 
 
 def test_sentinel_that_does_not_know_the_master_is_skipped() -> None:
@@ -494,6 +494,7 @@ def test_decoded_replies_are_accepted() -> None:
     answers: dict[bytes, Any] = {
         b"GET-MASTER-ADDR-BY-NAME": [b"10.0.0.1", b"6379"],
         b"SENTINELS": [],
+        b"MASTER": [],
         b"ROLE": [b"master", 0, []],
     }
     seen = []

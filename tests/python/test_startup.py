@@ -200,7 +200,7 @@ def test_calls_of_a_client_import_nothing(url: str) -> None:
         before = set(sys.modules)
         with blocking.connect({url!r}) as redis:
             redis.hset("hash", "field", 1)
-            redis.pipeline([["HGETALL", "hash"], ["GET", "hash"]])
+            redis.pipeline([["HGETALL", "hash"], ["GET", "hash"]], transaction=False, raise_on_error=False)
             redis.nodes()
             redis.stats()
         assert not [name for name in set(sys.modules) - before if not name.startswith("encodings.")]

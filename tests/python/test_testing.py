@@ -93,7 +93,7 @@ def test_pipeline_keeps_its_order_across_a_failover(redis_cluster):
     with blocking.connect(f"redis-cluster://127.0.0.1:{redis_cluster.ports[2]}") as client:
         client.get("a")
         redis_cluster.act("crash 1")
-        assert client.pipeline([["RPUSH", "b", nth] for nth in range(20)]) == list(range(1, 21))
+        assert client.pipeline([["RPUSH", "b", nth] for nth in range(20)], transaction=False) == list(range(1, 21))
 
 
 def test_retry_after_a_lost_reply_is_reported_as_repeated(redis_server):

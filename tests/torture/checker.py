@@ -45,8 +45,6 @@ MAX_IDLE_CONNECTIONS = 2
 MAX_CONNECTIONS = 24
 """For each server. A worker has seven callers at most."""
 MIN_SUCCESSES = 10
-PROMPT_WAIT = 2.0
-"""Among several callers, `WAIT` must come so soon after the write."""
 MAX_GAP = 4.0
 """How many running seconds a subscriber's gap may last, while the servers are healthy."""
 
@@ -114,6 +112,8 @@ def answers(operation: Operation) -> list[tuple[Argv, Any]]:
         return []
     if operation.kind in ("call", "fork", "script", "node"):
         return [(operation.commands[0], operation.reply)]
+    if operation.kind == "session" and operation.commands[-1][0] == "WAIT":
+        return [(operation.commands[-1], operation.reply)]
     commands = [argv for argv in operation.commands if argv[0] not in ("WATCH", "MULTI", "EXEC")]
     if isinstance(operation.reply, list) and len(operation.reply) == len(commands):
         return list(zip(commands, operation.reply, strict=True))
@@ -568,32 +568,21 @@ def confirmed_count(operation: Operation) -> int:
 
 
 def confirmed_writes_are_on_replicas(history: History, index: Index) -> Findings:
-    operations = {operation.id: operation for operation in history.operations}
     for operation in filter(confirmed_count, history.operations):
-        writer = operations.get(operation.follows, operation)
-        runs = [one for argv in writer.commands for tag in tags(argv) for one in index.by_tag[tag] if one.outcome == "ran"]
-        for write in runs if writer is operation or operation.end - writer.start < PROMPT_WAIT else ():
+        runs = [one for argv in operation.commands for tag in tags(argv) for one in index.by_tag[tag] if one.outcome == "ran"]
+        for write in runs:
             faults = [fault for fault in history.faults if fault.server == index.server(write)]
             if any(one.kind == "replicas stopped" and one.start < write.sent and operation.end < one.end for one in faults):
                 yield operation.worker, f"confirmed {write}, which no replica can have: {operation}"
             restart = min([inf, *(one.end for one in faults if one.kind == "kill" and write.replied < one.start)])
             proofs = (one for one in index.of(operation, operation.commands[-1]) if one.replied <= min(operation.end, restart))
-            if not any(_covers(index, one, write) and one.reply >= confirmed_count(operation) for one in proofs):
+            if not any(_covers(one, write) and one.reply >= confirmed_count(operation) for one in proofs):
                 yield operation.worker, f"no server has counted so many replicas with {write}: {operation}"
 
 
-def _covers(index: Index, wait: Exchange, write: Exchange) -> bool:
-    """A server's `WAIT` covers its connection's writes, and through a later one of them all the earlier ones."""
-    if wait.outcome != "ran" or wait.sent < write.sent or index.server(wait) != index.server(write):
-        return False
-    barriers = (one for one in index.of_connection[wait.connection] if one.outcome == "ran" and _is_replicated(one))
-    return wait.connection == write.connection or any(write.replied <= one.sent <= wait.sent for one in barriers)
-
-
-def _is_replicated(exchange: Exchange) -> bool:
-    """The workload's writes of these kinds always change data."""
-    is_change = exchange.argv[0] in ("HSET", "MSET", "RPUSH", "SET", "XADD")
-    return is_change or exchange.argv[:2] in (["FUNCTION", "RESTORE"], ["WAIT", "0"])
+def _covers(wait: Exchange, write: Exchange) -> bool:
+    """A server's `WAIT` covers the earlier writes of its connection."""
+    return wait.outcome == "ran" and wait.sent >= write.sent and wait.connection == write.connection
 
 
 RULES: list[tuple[int, Callable[[History, Index], Findings]]] = [

@@ -74,8 +74,6 @@ class Operation:
     """The interrupt of the runtime that hit it."""
     is_abandoned: bool = False
     """Whether the interrupt left the caller without an outcome."""
-    follows: int | None = None
-    """For a `WAIT`, the operation with its caller's last write."""
 
     @property
     def has_reply(self) -> bool:

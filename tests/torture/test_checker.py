@@ -419,18 +419,14 @@ def test_a_command_goes_only_to_its_chosen_node():
 
 def test_successful_wait_must_cover_the_write_and_have_a_running_replica():
     story, wait, rule = Story(), ["WAIT", "1", "200"], checker.confirmed_writes_are_on_replicas
-    story.call(wait, reply=1, follows=story.call(WRITE, reply=1).id)
+    story.call(WRITE, wait, kind="pipeline", reply=[1, 1])
     story.wire(WRITE, 1)
     proof = story.wire(wait, 1, at=1.5)
-    assert not story.breaks(rule)
-    proof.connection, story.connections[1].server = 1, 0
-    assert story.breaks(rule)
-    story.wire(["FUNCTION", "RESTORE"], "OK", at=1.2, connection=1)
     assert not story.breaks(rule)
     for fault in Fault("replicas stopped", 0, 3, server=0), Fault("kill", 1.15, 1.16, server=0):
         story.faults = [fault]
         assert story.breaks(rule)
-    story.faults, story.connections[1].server = [], 1
+    story.faults, proof.connection, story.connections[1].server = [], 1, 0
     assert story.breaks(rule)
 
 

@@ -73,8 +73,9 @@ class Lane:
         await self.run("call", self._command())
 
     async def call_with_many_slots(self) -> None:
-        keys = [self.key("string", hash_tag) for hash_tag in self.random.sample(HASH_TAGS, 2)]
-        write = ["MSET", keys[0], self.tag(), keys[1], self.tag()]
+        hash_tags = self.random.sample(HASH_TAGS, 2)
+        keys = [self.key("string", hash_tag) for hash_tag in hash_tags]
+        write = ["MSET", keys[0], self.tag(), self.key("string", hash_tags[0]), self.tag()]
         await self.run("call", self.random.choice([write, ["MGET", *keys]]))
 
     async def swap_large_value(self) -> None:
@@ -94,14 +95,9 @@ class Lane:
         await self.run("call", ["EVAL", source, "1", self.key("log"), "RPUSH", self.tag()])
 
     async def confirm(self) -> None:
-        """Writes on the shared or on a dedicated connection, and waits for a replica."""
+        """Writes in a pipeline or in a session, and waits for a replica."""
         write, wait = ["RPUSH", self.key("log"), self.tag()], ["WAIT", "1", "200"]
-        kind = self.random.choice(["call", "session", "pipeline"])
-        if kind == "pipeline":
-            await self.run(kind, write, wait)
-        elif (written := await self.run(kind, *([write] if kind == "call" else [["MULTI"], write, ["EXEC"]]))).has_succeeded:
-            await asyncio.sleep(self.random.choice([0, 0, 0.3]))
-            (await self.run("call", wait)).follows = written.id
+        await self.run(self.random.choice(["pipeline", "session"]), write, wait)
 
     async def add_entry(self) -> None:
         await self.run("call", ["XADD", self.key("stream", HASH_TAGS[0]), "MAXLEN", "9", "*", "value", self.tag()])

@@ -774,7 +774,7 @@ typedef struct quorate_sentinel_discovery_config {
      */
     const char *name;
     /**
-     * The addresses of the initial sentinels, in query order. At least one.
+     * The addresses of the initial sentinels. At least one.
      */
     const struct quorate_sentinel_address *sentinels;
     /**
@@ -782,7 +782,7 @@ typedef struct quorate_sentinel_discovery_config {
      */
     size_t sentinel_count;
     /**
-     * The time to connect to a sentinel and get its replies before trying the next one. Default 500 ms; at least 1.
+     * The time to connect to a sentinel and get its replies. Default 500 ms; at least 1.
      */
     int64_t sentinel_timeout_ms;
     /**

@@ -95,7 +95,7 @@ pub unsafe extern "C" fn quorate_cluster_router_poll(
 /// `request` is NULL, it receives the request ID that QUORATE_CLUSTER_ROUTER_DONE will carry.
 ///
 /// `SCAN` covers the whole cluster, node by node. Start with cursor 0, continue with the cursor of each reply, and stop
-/// when it is 0. Keys whose slots move during the scan may be missed.
+/// when it is 0. A cursor is valid only on its router.
 ///
 /// Returns QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY, QUORATE_ERR_INVALID_ARGUMENTS or
 /// QUORATE_ERR_CROSS_SLOT if no slot map could make the command valid. Returns QUORATE_ERR_CHANGES_CONNECTION if it

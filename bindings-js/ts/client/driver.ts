@@ -307,7 +307,7 @@ export class Driver {
   }
 
   #closeIfDrained(): void {
-    if (this.#state === "draining" && this.#waiting.size === 0 && this.#operations === 0) this.close();
+    if (this.#state === "draining" && this.#operations === 0 && this.#client.windDown()) this.close();
   }
 
   // ---- inputs and outputs

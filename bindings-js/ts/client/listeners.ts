@@ -12,12 +12,12 @@ export type ClientListener = (event: ClientEvent) => unknown;
 
 /** The listeners of one client. */
 export class Listeners {
-  readonly #client: object;
+  readonly #client: () => object;
   readonly #levels = new Map<ClientListener, EventLevel>();
   #lowest: EventLevel | undefined;
 
-  /** `client` is published with each event. */
-  constructor(client: object) {
+  /** `client` returns what is published with each event. */
+  constructor(client: () => object) {
     this.#client = client;
   }
 
@@ -44,7 +44,7 @@ export class Listeners {
     Object.freeze(event);
     // Fake timers would hold back `queueMicrotask`.
     void Promise.resolve().then(() => {
-      diagnostics.publish({ client: this.#client, event });
+      diagnostics.publish({ client: this.#client(), event });
       for (const [listener, level] of [...this.#levels]) {
         if (LEVELS.indexOf(event.level) < LEVELS.indexOf(level) || !this.#levels.has(listener)) continue;
         new Promise((resolve) => resolve(listener(event))).catch((cause: unknown) => warn("an event listener", cause));

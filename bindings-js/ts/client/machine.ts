@@ -314,6 +314,15 @@ export class Client {
   }
 
   /** {@core} */
+  submitTransactionIn(session: number, commands: Iterable<Iterable<CommandArgument>>, now: number): number {
+    const client = this.#handle.live;
+    checkCount(session, "session");
+    checkCount(now, "now");
+    const all = checkedCommands(commands);
+    return request(() => client.submit_transaction_in(session, putCommands(all), now));
+  }
+
+  /** {@core} */
   endSession(session: number, now: number): void {
     const client = this.#handle.live;
     checkCount(session, "session");
@@ -485,6 +494,12 @@ export class Client {
   /** @internal */
   trustSettings(): void {
     ask(() => this.#handle.live.trust_settings());
+  }
+
+  /** {@core} */
+  windDown(): boolean {
+    const client = this.#handle.live;
+    return ask(() => client.wind_down());
   }
 
   /** @internal */

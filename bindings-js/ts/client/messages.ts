@@ -4,11 +4,11 @@ import { performance } from "./builtins.js";
 import { Backlog } from "./backlog.js";
 import { withBuffers } from "./buffers.js";
 import { ClientError } from "./error.js";
-import { emitWarning } from "./listeners.js";
 import type { Message } from "./machine.js";
 import { checkNoExtra, checkOptions, timeLimit } from "./options.js";
 
 const MAX_BUSY_MS = 2;
+const GAP = "the reader was 128 MiB behind, and the oldest messages were dropped; read on to get the others";
 
 interface Reader<Item> {
   resolve(result: IteratorResult<Item>): void;
@@ -58,8 +58,8 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
     if (reader) return 0;
     this.#queuedTotal += 1;
     const dropped = this.#queue.push(message, size);
-    if (dropped > 0 && this.missed === 0 && !this.#hasOwnLimit)
-      void Promise.resolve().then(() => emitWarning("a subscriber is too far behind, and loses its oldest messages"));
+    if (dropped > 0 && !this.#hasOwnLimit && this.#errors[0]?.position !== -1)
+      this.#errors.unshift({ error: new ClientError("full", GAP), position: -1 });
     this.missed += dropped;
     return dropped;
   }

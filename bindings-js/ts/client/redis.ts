@@ -1,363 +1,284 @@
-/// <reference lib="esnext.disposable" preserve="true" />
-/** The Node client's handle. */
+/** The Node client: its handles, and its methods for connecting, closing and listening. */
 import { type CommandArgument, sentForAll } from "../argument.js";
-import { checkList } from "../check.js";
-import { checkSignal } from "./abort.js";
-import { withBuffers } from "./buffers.js";
-import type { Driver, Input, Signals } from "./driver.js";
-import type { ClientError, ClientStats, EventLevel, Message, Nodes, Reply, ReplyError } from "./index.js";
-import { type ClientListener, Listeners } from "./listeners.js";
-import { type LockOptions, type RedisLock, acquire } from "./lock.js";
-import type { Messages } from "./messages.js";
-import { addressesOf, callOnEach } from "./nodes.js";
-import { checkNoExtra, checkOptions, nonNegative, timeLimit } from "./options.js";
-import { Script, type ScriptInput, type ScriptOptions, scriptCommand, submitScript } from "./script.js";
-import { runSession, startMonitor } from "./sessions.js";
+import { word } from "../commands/arguments.js";
+import { SEND } from "../commands/methods.js";
+import type { Reply } from "../resp/value.js";
+import { ClientError } from "./error.js";
+import { Listeners, emitWarning } from "./listeners.js";
+import { type MessageListener, MessageListeners } from "./message-listeners.js";
+import { checkNoExtra } from "./options.js";
+import { type RedisClientOptions, connectArguments } from "./client-options.js";
+import { CLOSE, Calls, HANDLE, REOPEN, SUBMIT, type SubscribeOptions } from "./calls.js";
+import type { Signals } from "./driver.js";
+import type { Message } from "./machine.js";
 import { type Parts, type RedisOptions, setUp } from "./setup.js";
-import { Subscription, type TopicOptions, topicsOf } from "./subscription.js";
-import type { Telemetry } from "./telemetry.js";
-import { Batch } from "../commands/batch.js";
-import { INSPECT, SEND, Sender } from "../commands/methods.js";
-import { serverInfo } from "../commands/replies.js";
-import { CommandSession } from "../commands/session.js";
+import { type ClientEvents, Status } from "./status.js";
+import type { Subscription, TypedMessage } from "./subscription.js";
 
-/** What {@link Redis.subscribe} listens to beside channels. */
-export interface SubscribeOptions extends TopicOptions {
-  /** The most messages that wait to be read. By default, 128 MiB of them do. */
-  readonly limit?: number;
+const CREATE = Symbol("create");
+const EVENTS = ["connect", "ready", "error", "reconnecting", "end"] as const;
+
+/** Returns the same client as `connect`, from node-redis' options. */
+export function createClient(options?: RedisClientOptions): RedisClientType;
+export function createClient(options: RedisClientOptions = {}, ...extra: unknown[]): RedisClientType {
+  checkNoExtra(extra, "createClient(options)");
+  return Redis[CREATE](options);
 }
 
-/** @internal */
-export const SUBMIT = Symbol("submit");
-/** @internal */
-export const CLOSE = Symbol("close");
-/** @internal */
-export const REOPEN = Symbol("reopen");
+/** The type of the client that {@link createClient} returns. */
+export type RedisClientType = Redis<string, TypedMessage<string>>;
 
-/** How long `quit` waits by default. */
-const QUIT_MS = 5_000;
-/** How long `await using` waits. It is short, since a block may leave a call behind that never ends, such as `BLPOP key 0`. */
-const DISPOSE_MS = 1_000;
+/** What all handles of a client share. */
+interface Shared {
+  readonly root: RedisClientType;
+  readonly settings: [string, RedisOptions];
+  readonly status: Status;
+  /** The options of a duplicate, and those that it shows. The URL of `connect` is hidden, because it may hold a password. */
+  given: RedisClientOptions;
+  options: RedisClientOptions;
+  listeners: { channels?: MessageListeners; patterns?: MessageListeners };
+}
 
 /** The arguments with which `withAbortSignal` makes a second handle of a client. */
-class Shared {
+class Handle {
   constructor(
+    readonly shared: Shared,
     readonly parts: Parts,
     readonly signals: Signals,
   ) {}
 }
 
 /**
- * A client, as `connect` returns it.
+ * A client, as `connect` and `createClient` return it.
  *
  * `Text` is the type of its data, and `Received` the type of its messages.
  */
-export class Redis<Text extends string | Uint8Array = string, Received extends Message = Message> extends Sender<Text> {
-  /** @internal */
-  [INSPECT]: ((argv: CommandArgument[]) => void) | undefined;
-  #parts: Parts;
-  #driver: Driver;
-  #telemetry: Telemetry | undefined;
-  readonly #signals: Signals;
+export class Redis<Text extends string | Uint8Array = string, Received extends Message = Message> extends Calls<
+  Text,
+  Received
+> {
+  readonly #shared: Shared;
+  readonly #status: Status;
 
   /** See `connect`. */
   constructor(url: string, options: RedisOptions = {}) {
-    super();
-    const { parts, signals } =
-      options instanceof Shared ? options : new Shared(setUp(url, options, new Listeners(this)), []);
-    this.#parts = parts;
-    this.#driver = parts.driver;
-    this.#telemetry = parts.telemetry;
-    this.#signals = signals;
-  }
-
-  /**
-   * Sends a command, its name and arguments, and gives the reply.
-   *
-   * It is rejected with a `ReplyError` for an error of the server's, and with a {@link ClientError} where there is no reply; its `mayBeDone` says
-   * whether the command may have been carried out.
-   */
-  call<T = Reply>(...argv: CommandArgument[]): Promise<T> {
-    return this.#send(argv);
+    const handle = options instanceof Handle ? options : undefined;
+    const listeners = new Listeners(() => this);
+    super(handle?.parts ?? setUp(url, options, listeners), handle?.signals ?? []);
+    this.#status = handle?.shared.status ?? new Status(url, (signal) => this.withAbortSignal(signal).ping());
+    this.#shared = handle?.shared ?? {
+      root: this as unknown as RedisClientType,
+      settings: [url, options],
+      status: this.#status,
+      given: { url, ...options },
+      options: {},
+      listeners: {},
+    };
+    if (!handle) this.onEvent((event) => this.#status.translate(event));
   }
 
   /** @internal */
-  [SEND]<T>(argv: CommandArgument[], flattensMap: boolean): Promise<T> {
-    return this.#send(argv, flattensMap);
+  static [CREATE]<Text extends string | Uint8Array, Received extends Message>(
+    options: RedisClientOptions,
+  ): Redis<Text, Received> {
+    const redis = new Redis<Text, Received>(...connectArguments(options));
+    redis.#shared.options = redis.#shared.given = { ...options };
+    return redis;
   }
 
-  /** @internal Sends a command through another method of the client than `submit`. */
-  [SUBMIT]<T>(argv: CommandArgument[], submit: Input<number>): Promise<T> {
-    const run = (): Promise<T> => this.#driver.ask(submit, this.#signals);
-    return this.#telemetry ? this.#telemetry.command(argv, run) : run();
+  /** The options that were passed to `createClient`. */
+  get options(): RedisClientOptions {
+    return this.#shared.options;
   }
 
-  /** Returns a builder of a pipeline. */
-  pipeline(): Batch<never, Text>;
-  /** Sends commands in one write, and gives their replies, and errors of the server's, in their order. */
-  pipeline(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
-  pipeline(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text> | Promise<Reply[]> {
-    return given.length === 0
-      ? new Batch<never, Text>((commands) => this.#pipeline(commands))
-      : this.#pipeline(...given);
-  }
-
-  async #pipeline(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
-    checkNoExtra(extra, "pipeline(commands)");
-    return this.#batch("PIPELINE", commands, (all) => this.#driver.askAll(all, this.#signals));
-  }
-
-  /** Returns a builder of a transaction. */
-  transaction(): Batch<never, Text>;
-  /** Carries out commands as one, without `MULTI` and `EXEC`, and gives their replies and single errors. */
-  transaction(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
-  transaction(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text> | Promise<Reply[]> {
-    return given.length === 0 ? this.multi() : this.#transaction(...given);
-  }
-
-  async #transaction(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
-    checkNoExtra(extra, "transaction(commands)");
-    return this.#batch("MULTI", commands, (all) =>
-      this.#driver.ask((client, now) => client.submitTransaction(all, now), this.#signals),
-    );
-  }
-
-  /** Returns a builder of a transaction, like `transaction()`. */
-  multi(): Batch<never, Text>;
-  multi(...extra: unknown[]): Batch<never, Text> {
-    checkNoExtra(extra, "multi()");
-    return new Batch<never, Text>((commands) => this.transaction(commands));
-  }
-
-  /** Deletes keys, and gives how many there were. */
-  delete(...keys: CommandArgument[]): Promise<number> {
-    return this.#send(["DEL", ...keys]);
-  }
-
-  /** Returns a Lua script that is sent by its hash, and with its source only to a server that lacks it. */
-  script(source: string, options?: ScriptOptions): Script;
-  script(source: string, options: ScriptOptions = {}, ...extra: unknown[]): Script {
-    checkNoExtra(extra, "script(source, { readOnly })");
-    return new Script(source, options, (script, input) => this.runScript(script, input));
-  }
-
-  /** Runs a script like {@link Script.run}, but on this client and with its abort signals. */
-  runScript<T = Reply>(script: Script, input?: ScriptInput): Promise<T>;
-  async runScript<T>(script: Script, input?: ScriptInput, ...extra: unknown[]): Promise<T> {
-    const argv = scriptCommand(script, input, extra);
-    const run = (): Promise<T> =>
-      this.#driver.ask((client, now) => submitScript(client, script, argv, now), this.#signals);
-    return this.#typed(this.#telemetry ? this.#telemetry.script(script, run) : run());
+  /** Whether {@link connect} was called, and the client is not closed. After a failed first `connect`, it is false until `ready`. */
+  get isOpen(): boolean {
+    return this.#status.state === "open";
   }
 
   /**
-   * Waits for a lock in a key. **A failover can give it two holders**: see {@link RedisLock}.
+   * Whether it is open, and has reached its server. It stays true in a later outage, because commands wait for its end.
    *
-   * It rejects with the code `lock_not_acquired` after `waitMs`, or like `call` if the server has not answered by then.
-   * Abort signals end the wait, and do not affect the lock afterwards.
+   * A library that finds it false waits for `ready`. The attempts to connect then keep the process alive.
    */
-  lock(key: CommandArgument, options: LockOptions): Promise<RedisLock>;
-  async lock(key: CommandArgument, options: LockOptions, ...extra: unknown[]): Promise<RedisLock> {
-    checkNoExtra(extra, "lock(key, { ttlMs, waitMs })");
-    const attempt = (argv: CommandArgument[], waitMs: number): Promise<unknown> =>
-      waitMs > Number.MAX_SAFE_INTEGER
-        ? this.call(...argv)
-        : this[SUBMIT](argv, (client, now) => client.submitAttempt(argv, Math.ceil(waitMs), now));
-    return acquire(key, options, attempt, this.#handle([]));
-  }
-
-  /** Returns a server's statistics and settings. For a cluster, each primary's text follows a line `# Node host:port`. */
-  override info(section?: CommandArgument): Promise<string>;
-  override async info(section?: CommandArgument, ...extra: unknown[]): Promise<string> {
-    checkNoExtra(extra, "info(section)");
-    const argv = section === undefined ? ["INFO"] : ["INFO", section];
-    const reply = await this.call(...argv);
-    // A cluster's reply is a list that does not name its nodes.
-    if (!Array.isArray(reply)) return serverInfo(reply);
-    const texts = Array.from(await this.callOnEach("primaries", ...argv), ([node, outcome]) => {
-      if (outcome instanceof Error) throw outcome;
-      return `# Node ${node}\r\n${serverInfo(outcome)}`;
-    });
-    return serverInfo(texts);
-  }
-
-  /** Returns the sorted addresses of the data servers, as they announce them. Outside a cluster, listing replicas needs permission to run `ROLE`. */
-  nodes(which?: Nodes): Promise<string[]>;
-  async nodes(which: Nodes = "all", ...extra: unknown[]): Promise<string[]> {
-    checkNoExtra(extra, "nodes(which)");
-    return addressesOf(await this.#driver.ask((client, now) => client.submitNodes(which, now), this.#signals));
-  }
-
-  /** Sends a command to the server at `host:port`, and returns its own reply. Nothing is redirected or retried, and blocking commands are refused. */
-  callOn<T = Reply>(node: string, ...argv: CommandArgument[]): Promise<T> {
-    const run = (): Promise<T> => this.#driver.ask((client, now) => client.submitTo(node, argv, now), this.#signals);
-    return this.#typed(this.#telemetry ? this.#telemetry.command(argv, run, node) : run());
-  }
-
-  /** Sends a command to several servers at once, and returns each one's reply or error by its address. It rejects if they cannot be listed. */
-  async callOnEach<T = Reply>(
-    which: Nodes,
-    ...argv: CommandArgument[]
-  ): Promise<Map<string, T | ReplyError | ClientError>> {
-    return this.#typed(callOnEach<T>(which, argv, this.#signals, this.#driver, this.#telemetry));
+  get isReady(): boolean {
+    if (this.isOpen && !this.#status.wasConnected && this.#status.events.listenerCount("ready") > 0)
+      this.#status.reconnector.keepProcessAlive();
+    return this.isOpen && this.#status.wasConnected;
   }
 
   /**
-   * Returns a handle of the same client whose calls are cancelled when `signal` aborts, or any signal of this handle.
+   * Checks that the server answers, and opens a closed client again, without its subscriptions. Commands work without it.
    *
-   * They are rejected with the code `aborted`, and the signal's reason as `cause`. An unsent command is never sent, and a blocked one's connection is
-   * closed. `mayBeDone` is false only if the command has certainly not run.
-   * A subscription or a monitor is cancelled only while it is being started.
+   * If the client has never reached its server, this rejects at the first failure, and the client keeps trying.
    */
-  withAbortSignal(signal: AbortSignal): Redis<Text, Received>;
-  withAbortSignal(signal: AbortSignal, ...extra: unknown[]): Redis<Text, Received> {
-    checkNoExtra(extra, "withAbortSignal(signal)");
-    checkSignal(signal);
-    return this.#handle([...this.#signals, signal]);
-  }
-
-  /**
-   * Listens to channels, and to those that patterns match, until `close()`, or until the `for await` over it ends.
-   *
-   * Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. That is an event, and {@link Messages.missed} counts them.
-   */
-  subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<Received>>;
-  async subscribe(
-    channels: string | readonly string[],
-    options: SubscribeOptions = {},
-    ...extra: unknown[]
-  ): Promise<Subscription<Received>> {
-    checkNoExtra(extra, "subscribe(channels, options)");
-    checkOptions(options, ["patterns", "sharded", "limit"], "subscribe");
-    const { limit } = options;
-    const topics = topicsOf(channels, options);
-    const messages = new Subscription<Received>(
-      this.#parts,
-      limit === undefined ? undefined : nonNegative(limit, "limit"),
-    );
+  async connect(): Promise<this> {
+    if (this.#status.state === "closed") this.#reopen();
+    if (this.#status.state === "new") this.#status.state = "open";
     try {
-      await messages.add(topics, this.#signals);
+      await this.ping();
     } catch (error) {
-      messages.close();
+      const isClosed = error instanceof ClientError && error.code === "closed";
+      if (this.#status.state === "open" && !isClosed && !this.#status.wasConnected) this.#status.state = "new";
+      if (this.#status.reportFailure(error)) this.#status.reconnector.start();
       throw error;
     }
-    return messages;
+    this.#status.wasConnected = true;
+    return this;
   }
 
-  /** A connection of one's own, for `WATCH`, as long as `run` takes. What is watched is forgotten then, and calls that still wait are rejected. */
-  session<T>(run: (own: CommandSession<Text>) => Promise<T>): Promise<T>;
-  async session<T>(run: (own: CommandSession<Text>) => Promise<T>, ...extra: unknown[]): Promise<T> {
-    checkNoExtra(extra, "session(run)");
-    return runSession((submit) => run(new CommandSession(submit)), this.#signals, this.#parts);
+  /** Names the connection that callers share, also after a reconnect. The option `name` names every connection. */
+  clientSetName(name: CommandArgument): Promise<"OK">;
+  async clientSetName(name: CommandArgument, ...extra: unknown[]): Promise<"OK"> {
+    checkNoExtra(extra, "clientSetName(name)");
+    await this[SUBMIT](["CLIENT", "SETNAME", name], (client, now) => client.submitName(name, now));
+    return "OK";
   }
 
-  /** What a server is asked by anybody, line by line, until `close()`, until the `for await` over it ends, or until its connection is lost. */
-  monitor(options?: { readonly limit?: number }): Promise<Messages<string | Uint8Array>>;
-  async monitor(
-    options: { readonly limit?: number } = {},
+  /** Returns another client with the same options, apart from `overrides`. */
+  duplicate(overrides?: RedisClientOptions): Redis<Text, Received> {
+    return Redis[CREATE]({ ...this.#shared.given, ...overrides });
+  }
+
+  /** Sends a command like `call`. */
+  sendCommand<T = Reply>(argv: readonly CommandArgument[]): Promise<T>;
+  async sendCommand<T>(argv: readonly CommandArgument[], ...extra: unknown[]): Promise<T> {
+    checkNoExtra(extra, "sendCommand(argv)");
+    return this[SEND](sentForAll(argv, "argv"), false);
+  }
+
+  /** Calls `listener` with each message of the channels. */
+  override subscribe(channels: string | readonly string[], listener: MessageListener): Promise<void>;
+  /** Returns the messages as an iterator. */
+  override subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<Received>>;
+  override async subscribe(
+    channels: string | readonly string[],
+    given?: MessageListener | SubscribeOptions,
     ...extra: unknown[]
-  ): Promise<Messages<string | Uint8Array>> {
-    checkNoExtra(extra, "monitor(options)");
-    checkOptions(options, ["limit"], "monitor");
-    const limit = options.limit ?? undefined;
-    return startMonitor(limit === undefined ? undefined : nonNegative(limit, "limit"), this.#signals, this.#parts);
+  ): Promise<unknown> {
+    checkNoExtra(extra, "subscribe(channels, listener)");
+    return typeof given === "function"
+      ? this.#listeners("channels").add(channels, given)
+      : super.subscribe(channels, given);
   }
 
-  /** Says this from now on where connections log in, and to those that stand: tokens that run out are renewed in time. */
-  login(password: string, options?: { readonly username?: string }): void;
-  login(password: string, options: { readonly username?: string } = {}, ...extra: unknown[]): void {
-    checkNoExtra(extra, "login(password, { username })");
-    checkOptions(options, ["username"], "login");
-    this.#driver.check([]);
-    this.#driver.tell((client, now) => client.login(password, now, options.username));
-  }
-
-  /** Adds a listener for the events of `level` and above, by default for all. They also go to the `diagnostics_channel` named `quorate:event`. */
-  onEvent(listener: ClientListener, options?: { readonly level?: EventLevel | undefined }): void;
-  onEvent(
-    listener: ClientListener,
-    options: { readonly level?: EventLevel | undefined } = {},
+  /** Calls `listener` with each message of the channels that the patterns match. */
+  pSubscribe(patterns: string | readonly string[], listener: MessageListener): Promise<void>;
+  async pSubscribe(
+    patterns: string | readonly string[],
+    listener: MessageListener,
     ...extra: unknown[]
-  ): void {
-    checkNoExtra(extra, "onEvent(listener, { level })");
-    checkOptions(options, ["level"], "onEvent");
-    this.#driver.listeners.add(listener, options.level ?? "debug");
+  ): Promise<void> {
+    checkNoExtra(extra, "pSubscribe(patterns, listener)");
+    return this.#listeners("patterns").add(patterns, listener);
   }
 
-  /** Removes a listener, if it was added. */
-  offEvent(listener: ClientListener): void;
-  offEvent(listener: ClientListener, ...extra: unknown[]): void {
-    checkNoExtra(extra, "offEvent(listener)");
-    this.#driver.listeners.remove(listener);
+  /** Removes a listener, or all, from these channels, or from all. */
+  unsubscribe(channels?: string | readonly string[], listener?: MessageListener): Promise<void> {
+    return this.#listeners("channels").remove(channels, listener);
   }
 
-  /** Returns the current statistics. After closing, the counters keep their last values. */
-  stats(): ClientStats;
-  stats(...extra: unknown[]): ClientStats {
-    checkNoExtra(extra, "stats()");
-    return this.#driver.stats();
+  /** Removes a listener, or all, from these patterns, or from all. */
+  pUnsubscribe(patterns?: string | readonly string[], listener?: MessageListener): Promise<void> {
+    return this.#listeners("patterns").remove(patterns, listener);
   }
 
-  /**
-   * Refuses new calls, waits for the pending ones, and closes. Those that still wait after `timeoutMs`, by default 5,000, are rejected (code
-   * `closed`). `await using` does the same with a limit of 1,000.
-   */
-  quit(options?: { readonly timeoutMs?: number | undefined }): Promise<void>;
-  async quit(options: { readonly timeoutMs?: number | undefined } = {}, ...extra: unknown[]): Promise<void> {
-    checkNoExtra(extra, "quit({ timeoutMs })");
-    checkOptions(options, ["timeoutMs"], "quit");
-    await this.#driver.quit(timeLimit(options.timeoutMs ?? QUIT_MS, "timeoutMs"));
+  /** Adds a listener for an event. */
+  on<Name extends keyof ClientEvents>(event: Name, listener: (...values: ClientEvents[Name]) => unknown): this {
+    this.#status.events.on(word(event, EVENTS, "event"), listener);
+    return this;
   }
 
-  /** Closes all connections. What waits for a reply is rejected (code `closed`). */
-  close(): void {
-    this.#driver.close();
+  /** Adds a listener for the next such event. */
+  once<Name extends keyof ClientEvents>(event: Name, listener: (...values: ClientEvents[Name]) => unknown): this {
+    this.#status.events.once(word(event, EVENTS, "event"), listener);
+    return this;
   }
 
-  /** @internal Closes like `close`, with another message for the pending calls. */
-  [CLOSE](reason: string): void {
-    this.#driver.close(undefined, reason);
+  /** Removes a listener for an event. */
+  off<Name extends keyof ClientEvents>(event: Name, listener: (...values: ClientEvents[Name]) => unknown): this {
+    this.#status.events.off(word(event, EVENTS, "event"), listener);
+    return this;
   }
 
-  /** @internal Replaces a closed client. With `wasConnected`, its calls wait for a server that is down. */
-  [REOPEN](url: string, options: RedisOptions, wasConnected: boolean): void {
-    this.#parts = setUp(url, options, this.#driver.listeners);
-    this.#driver = this.#parts.driver;
-    this.#telemetry = this.#parts.telemetry;
-    if (wasConnected) this.#driver.tell((client) => client.trustSettings());
+  /** The same as {@link on}. */
+  addListener<Name extends keyof ClientEvents>(
+    event: Name,
+    listener: (...values: ClientEvents[Name]) => unknown,
+  ): this {
+    return this.on(event, listener);
   }
 
-  [Symbol.dispose](): void {
-    this.close();
+  /** The same as {@link off}. */
+  removeListener<Name extends keyof ClientEvents>(
+    event: Name,
+    listener: (...values: ClientEvents[Name]) => unknown,
+  ): this {
+    return this.off(event, listener);
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.quit({ timeoutMs: DISPOSE_MS });
+  /** Removes the listeners of one event, or of all. */
+  removeAllListeners(event?: keyof ClientEvents): this {
+    for (const name of event === undefined ? EVENTS : [word(event, EVENTS, "event")])
+      this.#status.events.removeAllListeners(name);
+    return this;
   }
 
-  #handle(signals: Signals): Redis<Text, Received> {
-    return new Redis<Text, Received>("", new Shared(this.#parts, signals) as RedisOptions);
+  /** Returns the number of an event's listeners. */
+  listenerCount(event: keyof ClientEvents): number {
+    return this.#status.events.listenerCount(word(event, EVENTS, "event"));
   }
 
-  #send<T>(argv: CommandArgument[], flattensMap = false): Promise<T> {
-    if (this.#telemetry === undefined) return this.#typed(this.#driver.sendOrDefer(argv, this.#signals, flattensMap));
-    return this.#typed(this.#telemetry.command(argv, () => this.#driver.send(argv, this.#signals, flattensMap)));
+  /** Calls an event's listeners, and returns whether there are any. An `error` without listeners is not thrown. */
+  emit<Name extends keyof ClientEvents>(event: Name, ...values: ClientEvents[Name]): boolean {
+    return this.#status.emit(event, ...values);
   }
 
-  #typed<T>(reply: Promise<T>): Promise<T> {
-    return this.#parts.givesBuffers ? reply.then(withBuffers) : reply;
+  override async quit(...given: Parameters<Calls["quit"]>): Promise<void> {
+    this.#status.reconnector.stop();
+    await super.quit(...given);
+    this.destroy();
   }
 
-  #batch(
-    kind: "PIPELINE" | "MULTI",
-    commands: Iterable<Iterable<CommandArgument>>,
-    run: (all: typeof commands) => Promise<Reply[]>,
-  ): Promise<Reply[]> {
-    const inspect = this[INSPECT];
-    if (this.#telemetry === undefined && inspect === undefined) return this.#typed(run(commands));
-    // An iterator can be read only once.
-    const all = checkList(commands, "commands", "commands").map((argv, index) => sentForAll(argv, "commands", index));
-    if (inspect) all.forEach(inspect);
-    return this.#typed(this.#telemetry ? this.#telemetry.batch(kind, all, () => run(all)) : run(all));
+  /** Closes at once. Pending calls are rejected (code `closed`). */
+  override destroy(): void {
+    if (this.#status.state === "closed") return;
+    this.#status.state = "closed";
+    this.#status.reconnector.stop();
+    // Libraries recognize node-redis' error by these words.
+    this[CLOSE]("Disconnects client");
+    this.emit("end");
+  }
+
+  /** The name of {@link destroy} in node-redis 4. */
+  disconnect(): Promise<void> {
+    this.destroy();
+    return Promise.resolve();
+  }
+
+  /** @internal */
+  override [SEND]<T>(argv: CommandArgument[], flattensMap: boolean): Promise<T> {
+    // node-redis' error has no code, so programs recognize it by these words.
+    if (this.#status.state === "closed") return Promise.reject(new ClientError("closed", "The client is closed"));
+    return super[SEND](argv, flattensMap);
+  }
+
+  /** @internal */
+  protected [HANDLE](parts: Parts, signals: Signals): this {
+    return new Redis("", new Handle(this.#shared, parts, signals) as RedisOptions) as this;
+  }
+
+  #reopen(): void {
+    this[REOPEN](...this.#shared.settings, this.#status.wasConnected);
+    this.#shared.listeners = {};
+    this.#status.reopen();
+  }
+
+  #listeners(kind: "channels" | "patterns"): MessageListeners {
+    return (this.#shared.listeners[kind] ??= new MessageListeners(
+      kind,
+      () => this.#shared.root.subscribe([]),
+      (error) => this.emit("error", error) || emitWarning(error.message),
+    ));
   }
 }

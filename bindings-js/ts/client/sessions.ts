@@ -1,17 +1,20 @@
 /** The Node driver's reserved connections: sessions and monitors. */
 import type { CommandArgument } from "../argument.js";
+import type { Reply } from "../resp/value.js";
 import { watch } from "./abort.js";
 import { withBuffers } from "./buffers.js";
 import type { Signals } from "./driver.js";
 import { ClientError } from "./error.js";
+import type { Client } from "./machine.js";
 import { Messages } from "./messages.js";
 import type { Parts } from "./setup.js";
 
 type Submit = <R>(argv: CommandArgument[]) => Promise<R>;
+type Transact = (commands: CommandArgument[][]) => Promise<Reply[] | null>;
 
 /** Reserves a connection as long as `run` takes, or until a signal aborts. Calls that still wait then are rejected. */
 export async function runSession<T>(
-  run: (submit: Submit) => Promise<T>,
+  run: (submit: Submit, transact: Transact) => Promise<T>,
   signals: Signals,
   { driver, telemetry, givesBuffers }: Parts,
 ): Promise<T> {
@@ -20,10 +23,23 @@ export async function runSession<T>(
   const pending = new Map<number, Promise<unknown>>();
   let hasEnded = false;
 
-  function submit<R>(argv: CommandArgument[]): Promise<R> {
+  const submit: Submit = (argv) =>
+    start(
+      (client, now) => client.submitIn(session, argv, now),
+      (ask) => telemetry?.command(argv, ask) ?? ask(),
+    );
+  const transact: Transact = (commands) =>
+    start(
+      (client, now) => client.submitTransactionIn(session, commands, now),
+      (ask) => telemetry?.batch("MULTI", commands, ask) ?? ask(),
+    );
+
+  function start<R>(
+    send: (client: Client, now: number) => number,
+    trace: (ask: () => Promise<R>) => Promise<R>,
+  ): Promise<R> {
     let request = -1;
-    const ask = (): Promise<R> => driver.ask((client, now) => (request = client.submitIn(session, argv, now)), signals);
-    const sent = telemetry ? telemetry.command(argv, ask) : ask();
+    const sent = trace(() => driver.ask((client, now) => (request = send(client, now)), signals));
     const reply = givesBuffers ? sent.then(withBuffers) : sent;
     // Replies come in order, so the settled calls are the oldest.
     for (const earlier of pending.keys()) {
@@ -46,7 +62,7 @@ export async function runSession<T>(
   // Cancelling a session's blocked command leaves its connection open, so the session has to end with it.
   const stopWatching = watch(signals, end);
   try {
-    return await run(submit);
+    return await run(submit, transact);
   } finally {
     end();
     const unanswered = [...pending.keys()].filter((request) => driver.isPending(request));

@@ -1,5 +1,5 @@
 /** Checks the options of `connect`, and builds the parts of a Node client from them. */
-import { ArgumentError } from "../error.js";
+import { ArgumentError, checkData } from "../error.js";
 import type { ReplyShape } from "../resp/shape.js";
 import type { AddressMap } from "./connections.js";
 import type { CredentialProvider } from "./credentials.js";
@@ -54,6 +54,7 @@ export function setUp(url: string, options: RedisOptions | BufferOptions, listen
     ["tls", "sentinelTls", "addressMap", "credentials", "telemetry", "strings", "maps", "sets"],
     "connect",
   );
+  if (typeof url === "string") checkData(url, "url");
   const { strings, maps, sets, addressMap, credentials } = options;
   if ((options.tls as unknown) === false && /^(rediss|valkeys)\b/i.test(url))
     throw new ArgumentError("tls is false, but the URL's scheme asks for TLS");

@@ -68,7 +68,7 @@ export function hashTag(key: string): string;
 export function hashTag(key: Uint8Array): Uint8Array;
 export function hashTag(key: Key): Key;
 export function hashTag(key: Key): Key {
-  checkData(key, "key");
+  if (typeof key !== "string") checkData(key, "key");
   const [open, close] = typeof key === "string" ? [key.indexOf("{"), key.indexOf("}", key.indexOf("{") + 1)] : tagOf(key);
   if (open < 0 || close <= open + 1) return key;
   return typeof key === "string" ? key.slice(open + 1, close) : key.subarray(open + 1, close);

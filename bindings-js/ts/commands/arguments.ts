@@ -110,6 +110,13 @@ export function scriptInput(keys: OneOrMany<Argument> = NONE, values: OneOrMany<
   return [...counted(keys), ...oneOrMany(values)];
 }
 
+export function integer<Value extends Argument>(value: Value): Value {
+  if (typeof value === "number" && Number.isInteger(value) && !Number.isSafeInteger(value)) {
+    throw new ArgumentError("a number of 2^53 or more may have been rounded; pass this integer as a bigint");
+  }
+  return value;
+}
+
 export function cursor(value: Cursor): Cursor {
   if (typeof value === "number" && !Number.isSafeInteger(value)) {
     throw new ArgumentError("a number cannot hold this cursor exactly; pass the string that the scan returned");

@@ -14,6 +14,12 @@ export interface ExecOptions {
   readonly throwOnError?: boolean | undefined;
 }
 
+/** @internal */
+export function throwsOnError(options: ExecOptions, method: string): boolean {
+  checkOptions(options, ["throwOnError"], method);
+  return flag(options.throwOnError ?? true, "throwOnError");
+}
+
 interface Queued {
   argv: CommandArgument[];
   convert: Conversion | undefined;
@@ -42,10 +48,29 @@ export class Batch<Aborted extends null = never, Text = string> extends Queue<Ba
     return this[QUEUE](argv);
   }
 
-  /** Adds a script. Its source is sent, so that it keeps its place even if the server lacks it. */
+  /** Adds a script. It keeps its place even if the server lacks it. */
   runScript<Self>(this: Self, script: Script, input?: ScriptInput): Chained<Batch<Aborted, Text>, Self, Reply>;
   runScript(script: Script, input?: ScriptInput, ...extra: unknown[]): this {
     return this[QUEUE](scriptCommand(script, input, extra));
+  }
+
+  /** Waits up to `timeoutMs` for replicas to have the pipeline's earlier writes, and gives their number. */
+  wait<Self>(this: Self, replicas: number, timeoutMs: number): Chained<Batch<Aborted, Text>, Self, number>;
+  wait(replicas: number, timeoutMs: number, ...extra: unknown[]): this {
+    checkNoExtra(extra, "wait(replicas, timeoutMs)");
+    return this[QUEUE](["WAIT", replicas, timeoutMs]);
+  }
+
+  /** Waits like {@link wait} until those writes are on disk, and gives the number of primaries and of replicas. */
+  waitAof<Self>(
+    this: Self,
+    local: number,
+    replicas: number,
+    timeoutMs: number,
+  ): Chained<Batch<Aborted, Text>, Self, [number, number]>;
+  waitAof(local: number, replicas: number, timeoutMs: number, ...extra: unknown[]): this {
+    checkNoExtra(extra, "waitAof(local, replicas, timeoutMs)");
+    return this[QUEUE](["WAITAOF", local, replicas, timeoutMs]);
   }
 
   /**
@@ -61,8 +86,7 @@ export class Batch<Aborted extends null = never, Text = string> extends Queue<Ba
   exec<T extends unknown[] = unknown[]>(options?: ExecOptions): Promise<T | Aborted>;
   async exec(options: ExecOptions = {}, ...extra: unknown[]): Promise<unknown[] | Aborted> {
     checkNoExtra(extra, "exec(options)");
-    checkOptions(options, ["throwOnError"], "exec");
-    const throwOnError = flag(options.throwOnError ?? true, "throwOnError");
+    const throwOnError = throwsOnError(options, "exec");
     if (this.#hasFailed && this.#queued.length === 0)
       throw new ArgumentError("the batch is empty after its failed exec; add its commands again to retry them");
     const queued = this.#queued;

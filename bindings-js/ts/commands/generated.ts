@@ -383,6 +383,12 @@ export interface Commands<Queued extends boolean = false, Text = string> {
   eval(script: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Result<Queued, this, Reply>;
   /** Runs a loaded script. Unlike a script object, it fails with `NOSCRIPT` after a restart or a failover. */
   evalSha(sha: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Result<Queued, this, Reply>;
+  /** Calls a function of a loaded library, and returns its reply. */
+  fCall(key: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Result<Queued, this, Reply>;
+  /** Calls a function that cannot write, which may go to a replica. */
+  fCallRo(key: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Result<Queued, this, Reply>;
+  /** Loads a library of functions, on all primaries of a cluster, and returns its name. */
+  functionLoad(code: Argument, options?: { REPLACE?: boolean | undefined }): Result<Queued, this, Text>;
   /** Loads a script, on all nodes of a cluster, and returns its hash. */
   scriptLoad(script: Argument): Result<Queued, this, string>;
   /** Deletes the keys of all databases, on all primaries of a cluster. */
@@ -771,6 +777,12 @@ export interface QueuedCommands<Builder, Text> {
   eval<Self>(this: Self, script: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Chained<Builder, Self, Reply>;
   /** Runs a loaded script. Unlike a script object, it fails with `NOSCRIPT` after a restart or a failover. */
   evalSha<Self>(this: Self, sha: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Chained<Builder, Self, Reply>;
+  /** Calls a function of a loaded library, and returns its reply. */
+  fCall<Self>(this: Self, key: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Chained<Builder, Self, Reply>;
+  /** Calls a function that cannot write, which may go to a replica. */
+  fCallRo<Self>(this: Self, key: Argument, options?: { keys?: Arguments | undefined; arguments?: Arguments | undefined }): Chained<Builder, Self, Reply>;
+  /** Loads a library of functions, on all primaries of a cluster, and returns its name. */
+  functionLoad<Self>(this: Self, code: Argument, options?: { REPLACE?: boolean | undefined }): Chained<Builder, Self, Text>;
   /** Loads a script, on all nodes of a cluster, and returns its hash. */
   scriptLoad<Self>(this: Self, script: Argument): Chained<Builder, Self, string>;
   /** Deletes the keys of all databases, on all primaries of a cluster. */
@@ -799,13 +811,13 @@ export interface ScanIterators<Text = string> {
 export const COMMANDS: Record<keyof Commands, Definition> = {
   copy: { arity: 2, options: ["DB", "REPLACE"],
     build: (source: Argument, destination: Argument, options: { DB?: Integer | undefined; REPLACE?: boolean | undefined }) =>
-    ["COPY", source, destination, ...(options.DB !== undefined ? ["DB", options.DB] : args.NONE), ...(args.flag(options.REPLACE, "REPLACE") ? ["REPLACE"] : args.NONE)] },
+    ["COPY", source, destination, ...(options.DB !== undefined ? ["DB", args.integer(options.DB)] : args.NONE), ...(args.flag(options.REPLACE, "REPLACE") ? ["REPLACE"] : args.NONE)] },
   dbSize: { arity: 0, build: () => ["DBSIZE"] },
   del: { arity: 1, build: (keys: Arguments) => ["DEL", ...args.oneOrMany(keys)] },
   exists: { arity: 1, build: (keys: Arguments) => ["EXISTS", ...args.oneOrMany(keys)] },
   expire: { arity: 3,
     build: (key: Argument, seconds: Integer, mode?: "NX" | "XX" | "GT" | "LT") =>
-    ["EXPIRE", key, seconds, ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE)] },
+    ["EXPIRE", key, args.integer(seconds), ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE)] },
   expireAt: { arity: 3,
     build: (key: Argument, when: Integer | Date, mode?: "NX" | "XX" | "GT" | "LT") =>
     ["EXPIREAT", key, args.unixSeconds(when), ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE)] },
@@ -814,7 +826,7 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   persist: { arity: 1, build: (key: Argument) => ["PERSIST", key] },
   pExpire: { arity: 3,
     build: (key: Argument, milliseconds: Integer, mode?: "NX" | "XX" | "GT" | "LT") =>
-    ["PEXPIRE", key, milliseconds, ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE)] },
+    ["PEXPIRE", key, args.integer(milliseconds), ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE)] },
   pExpireAt: { arity: 3,
     build: (key: Argument, when: Integer | Date, mode?: "NX" | "XX" | "GT" | "LT") =>
     ["PEXPIREAT", key, args.unixMilliseconds(when), ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE)] },
@@ -825,7 +837,7 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   renameNX: { arity: 2, build: (src: Argument, dst: Argument) => ["RENAMENX", src, dst] },
   scan: { arity: 1, options: ["MATCH", "COUNT", "TYPE"], convert: replies.keyPage,
     build: (cursor: Cursor, options: { MATCH?: Argument | undefined; COUNT?: Integer | undefined; TYPE?: Argument | undefined }) =>
-    ["SCAN", args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE), ...(options.TYPE !== undefined ? ["TYPE", options.TYPE] : args.NONE)] },
+    ["SCAN", args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE), ...(options.TYPE !== undefined ? ["TYPE", options.TYPE] : args.NONE)] },
   sort: { arity: 1, options: ["BY", "LIMIT", "GET", "DIRECTION", "ALPHA"],
     build: (key: Argument, options: { BY?: Argument | undefined; LIMIT?: Limit | undefined; GET?: Arguments | undefined; DIRECTION?: "ASC" | "DESC" | undefined; ALPHA?: boolean | undefined }) =>
     ["SORT", key, ...(options.BY !== undefined ? ["BY", options.BY] : args.NONE), ...(options.LIMIT !== undefined ? ["LIMIT", ...args.limit(options.LIMIT)] : args.NONE), ...(options.GET !== undefined ? [...args.sortPatterns(options.GET)] : args.NONE), ...(options.DIRECTION !== undefined ? [args.word(options.DIRECTION, ["ASC", "DESC"], "DIRECTION")] : args.NONE), ...(args.flag(options.ALPHA, "ALPHA") ? ["ALPHA"] : args.NONE)] },
@@ -841,38 +853,50 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
     build: (operation: "AND" | "OR" | "XOR" | "NOT", dest: Argument, keys: Arguments) =>
     ["BITOP", args.word(operation, ["AND", "OR", "XOR", "NOT"], "operation"), dest, ...args.oneOrMany(keys)] },
   decr: { arity: 1, build: (key: Argument) => ["DECR", key] },
-  decrBy: { arity: 2, build: (key: Argument, amount: Integer) => ["DECRBY", key, amount] },
+  decrBy: { arity: 2, build: (key: Argument, amount: Integer) => ["DECRBY", key, args.integer(amount)] },
   get: { arity: 1, build: (key: Argument) => ["GET", key] },
-  getBit: { arity: 2, build: (key: Argument, offset: Integer) => ["GETBIT", key, offset] },
+  getBit: { arity: 2, build: (key: Argument, offset: Integer) => ["GETBIT", key, args.integer(offset)] },
   getDel: { arity: 1, build: (key: Argument) => ["GETDEL", key] },
   getEx: { arity: 1, options: ["EX", "PX", "EXAT", "PXAT", "PERSIST", "type", "value"], apart: [["EX", "PX", "EXAT", "PXAT", "PERSIST"], ["type", "EX", "PX", "EXAT", "PXAT", "PERSIST"]],
     build: (key: Argument, options: { EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; PERSIST?: boolean | undefined; type?: "EX" | "PX" | "EXAT" | "PXAT" | "PERSIST" | undefined; value?: Integer | Date | undefined }) =>
-    ["GETEX", key, ...(options.EX !== undefined ? ["EX", options.EX] : args.NONE), ...(options.PX !== undefined ? ["PX", options.PX] : args.NONE), ...(options.EXAT !== undefined ? ["EXAT", args.unixSeconds(options.EXAT)] : args.NONE), ...(options.PXAT !== undefined ? ["PXAT", args.unixMilliseconds(options.PXAT)] : args.NONE), ...(args.flag(options.PERSIST, "PERSIST") ? ["PERSIST"] : args.NONE), ...args.expiry(options.type, options.value)] },
-  getRange: { arity: 3, build: (key: Argument, start: Integer, end: Integer) => ["GETRANGE", key, start, end] },
+    ["GETEX", key, ...(options.EX !== undefined ? ["EX", args.integer(options.EX)] : args.NONE), ...(options.PX !== undefined ? ["PX", args.integer(options.PX)] : args.NONE), ...(options.EXAT !== undefined ? ["EXAT", args.unixSeconds(options.EXAT)] : args.NONE), ...(options.PXAT !== undefined ? ["PXAT", args.unixMilliseconds(options.PXAT)] : args.NONE), ...(args.flag(options.PERSIST, "PERSIST") ? ["PERSIST"] : args.NONE), ...args.expiry(options.type, options.value)] },
+  getRange: { arity: 3,
+    build: (key: Argument, start: Integer, end: Integer) =>
+    ["GETRANGE", key, args.integer(start), args.integer(end)] },
   getSet: { arity: 2, build: (key: Argument, value: Argument) => ["GETSET", key, value] },
   incr: { arity: 1, build: (key: Argument) => ["INCR", key] },
-  incrBy: { arity: 2, build: (key: Argument, amount: Integer) => ["INCRBY", key, amount] },
+  incrBy: { arity: 2, build: (key: Argument, amount: Integer) => ["INCRBY", key, args.integer(amount)] },
   incrByFloat: { arity: 2, convert: replies.text, build: (key: Argument, amount: number) => ["INCRBYFLOAT", key, amount] },
   mGet: { arity: 1, build: (keys: Arguments) => ["MGET", ...args.oneOrMany(keys)] },
   mSet: { arity: 1, convert: replies.text, build: (mapping: Fields) => ["MSET", ...args.flatten(mapping)] },
   mSetNX: { arity: 1, build: (mapping: Fields) => ["MSETNX", ...args.flatten(mapping)] },
-  pSetEx: { arity: 3, convert: replies.text, build: (key: Argument, timeMs: Integer, value: Argument) => ["PSETEX", key, timeMs, value] },
+  pSetEx: { arity: 3, convert: replies.text,
+    build: (key: Argument, timeMs: Integer, value: Argument) =>
+    ["PSETEX", key, args.integer(timeMs), value] },
   set: { arity: 2, options: ["ex", "EX", "PX", "EXAT", "PXAT", "KEEPTTL", "expiration", "condition", "NX", "XX", "GET"], convert: replies.setResult, apart: [["ex", "EX", "PX", "EXAT", "PXAT", "KEEPTTL", "expiration"], ["condition", "NX", "XX"]],
     build: (key: Argument, value: Argument, options: { ex?: number | undefined; EX?: Integer | undefined; PX?: Integer | undefined; EXAT?: Integer | Date | undefined; PXAT?: Integer | Date | undefined; KEEPTTL?: boolean | undefined; expiration?: Expiration<"KEEPTTL"> | undefined; condition?: "NX" | "XX" | undefined; NX?: boolean | undefined; XX?: boolean | undefined; GET?: boolean | undefined }) =>
-    ["SET", key, value, ...(options.ex !== undefined ? ["PX", args.secondsAsMilliseconds(options.ex)] : args.NONE), ...(options.EX !== undefined ? ["EX", options.EX] : args.NONE), ...(options.PX !== undefined ? ["PX", options.PX] : args.NONE), ...(options.EXAT !== undefined ? ["EXAT", args.unixSeconds(options.EXAT)] : args.NONE), ...(options.PXAT !== undefined ? ["PXAT", args.unixMilliseconds(options.PXAT)] : args.NONE), ...(args.flag(options.KEEPTTL, "KEEPTTL") ? ["KEEPTTL"] : args.NONE), ...(options.expiration !== undefined ? [...args.expiration(options.expiration)] : args.NONE), ...(options.condition !== undefined ? [args.word(options.condition, ["NX", "XX"], "condition")] : args.NONE), ...(args.flag(options.NX, "NX") ? ["NX"] : args.NONE), ...(args.flag(options.XX, "XX") ? ["XX"] : args.NONE), ...(args.flag(options.GET, "GET") ? ["GET"] : args.NONE)] },
-  setBit: { arity: 3, build: (key: Argument, offset: Integer, value: Integer) => ["SETBIT", key, offset, value] },
-  setEx: { arity: 3, convert: replies.text, build: (key: Argument, time: Integer, value: Argument) => ["SETEX", key, time, value] },
+    ["SET", key, value, ...(options.ex !== undefined ? ["PX", args.secondsAsMilliseconds(options.ex)] : args.NONE), ...(options.EX !== undefined ? ["EX", args.integer(options.EX)] : args.NONE), ...(options.PX !== undefined ? ["PX", args.integer(options.PX)] : args.NONE), ...(options.EXAT !== undefined ? ["EXAT", args.unixSeconds(options.EXAT)] : args.NONE), ...(options.PXAT !== undefined ? ["PXAT", args.unixMilliseconds(options.PXAT)] : args.NONE), ...(args.flag(options.KEEPTTL, "KEEPTTL") ? ["KEEPTTL"] : args.NONE), ...(options.expiration !== undefined ? [...args.expiration(options.expiration)] : args.NONE), ...(options.condition !== undefined ? [args.word(options.condition, ["NX", "XX"], "condition")] : args.NONE), ...(args.flag(options.NX, "NX") ? ["NX"] : args.NONE), ...(args.flag(options.XX, "XX") ? ["XX"] : args.NONE), ...(args.flag(options.GET, "GET") ? ["GET"] : args.NONE)] },
+  setBit: { arity: 3,
+    build: (key: Argument, offset: Integer, value: Integer) =>
+    ["SETBIT", key, args.integer(offset), value] },
+  setEx: { arity: 3, convert: replies.text,
+    build: (key: Argument, time: Integer, value: Argument) =>
+    ["SETEX", key, args.integer(time), value] },
   setNX: { arity: 2, build: (key: Argument, value: Argument) => ["SETNX", key, value] },
-  setRange: { arity: 3, build: (key: Argument, offset: Integer, value: Argument) => ["SETRANGE", key, offset, value] },
+  setRange: { arity: 3,
+    build: (key: Argument, offset: Integer, value: Argument) =>
+    ["SETRANGE", key, args.integer(offset), value] },
   strLen: { arity: 1, build: (key: Argument) => ["STRLEN", key] },
   hDel: { arity: 2, build: (key: Argument, fields: Arguments) => ["HDEL", key, ...args.oneOrMany(fields)] },
   hExists: { arity: 2, build: (key: Argument, field: Argument) => ["HEXISTS", key, field] },
   hExpire: { arity: 4,
     build: (key: Argument, fields: Arguments, seconds: Integer, mode?: "NX" | "XX" | "GT" | "LT") =>
-    ["HEXPIRE", key, seconds, ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE), "FIELDS", ...args.counted(fields)] },
+    ["HEXPIRE", key, args.integer(seconds), ...(mode !== undefined ? [args.word(mode, ["NX", "XX", "GT", "LT"], "mode")] : args.NONE), "FIELDS", ...args.counted(fields)] },
   hGet: { arity: 2, build: (key: Argument, field: Argument) => ["HGET", key, field] },
   hGetAll: { arity: 1, convert: replies.record, build: (key: Argument) => ["HGETALL", key] },
-  hIncrBy: { arity: 3, build: (key: Argument, field: Argument, amount: Integer) => ["HINCRBY", key, field, amount] },
+  hIncrBy: { arity: 3,
+    build: (key: Argument, field: Argument, amount: Integer) =>
+    ["HINCRBY", key, field, args.integer(amount)] },
   hIncrByFloat: { arity: 3, convert: replies.text,
     build: (key: Argument, field: Argument, amount: number) =>
     ["HINCRBYFLOAT", key, field, amount] },
@@ -880,11 +904,13 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   hLen: { arity: 1, build: (key: Argument) => ["HLEN", key] },
   hmGet: { arity: 2, build: (key: Argument, fields: Arguments) => ["HMGET", key, ...args.oneOrMany(fields)] },
   hRandField: { arity: 1, build: (key: Argument) => ["HRANDFIELD", key] },
-  hRandFieldCount: { arity: 2, build: (key: Argument, count: Integer) => ["HRANDFIELD", key, count] },
-  hRandFieldCountWithValues: { arity: 2, convert: replies.fields, build: (key: Argument, count: Integer) => ["HRANDFIELD", key, count, "WITHVALUES"] },
+  hRandFieldCount: { arity: 2, build: (key: Argument, count: Integer) => ["HRANDFIELD", key, args.integer(count)] },
+  hRandFieldCountWithValues: { arity: 2, convert: replies.fields,
+    build: (key: Argument, count: Integer) =>
+    ["HRANDFIELD", key, args.integer(count), "WITHVALUES"] },
   hScan: { arity: 2, options: ["MATCH", "COUNT"], convert: replies.hashPage,
     build: (key: Argument, cursor: Cursor, options: { MATCH?: Argument | undefined; COUNT?: Integer | undefined }) =>
-    ["HSCAN", key, args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["HSCAN", key, args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   hSet: { arity: 3,
     build: (key: Argument, field: Argument | Fields, value?: Argument) =>
     ["HSET", key, ...args.hashFields(field, value)] },
@@ -898,7 +924,7 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   blPop: { arity: 2, convert: replies.poppedElement, build: (keys: Arguments, timeout: number) => ["BLPOP", ...args.oneOrMany(keys), timeout] },
   brPop: { arity: 2, convert: replies.poppedElement, build: (keys: Arguments, timeout: number) => ["BRPOP", ...args.oneOrMany(keys), timeout] },
   brPopLPush: { arity: 3, build: (src: Argument, dst: Argument, timeout: number) => ["BRPOPLPUSH", src, dst, timeout] },
-  lIndex: { arity: 2, build: (key: Argument, index: Integer) => ["LINDEX", key, index] },
+  lIndex: { arity: 2, build: (key: Argument, index: Integer) => ["LINDEX", key, args.integer(index)] },
   lInsert: { arity: 4,
     build: (key: Argument, where: "BEFORE" | "AFTER", pivot: Argument, value: Argument) =>
     ["LINSERT", key, args.word(where, ["BEFORE", "AFTER"], "where"), pivot, value] },
@@ -907,21 +933,29 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
     build: (source: Argument, destination: Argument, from: "LEFT" | "RIGHT", to: "LEFT" | "RIGHT") =>
     ["LMOVE", source, destination, args.word(from, ["LEFT", "RIGHT"], "from"), args.word(to, ["LEFT", "RIGHT"], "to")] },
   lPop: { arity: 1, build: (key: Argument) => ["LPOP", key] },
-  lPopCount: { arity: 2, build: (key: Argument, count: Integer) => ["LPOP", key, count] },
+  lPopCount: { arity: 2, build: (key: Argument, count: Integer) => ["LPOP", key, args.integer(count)] },
   lPos: { arity: 2, options: ["RANK", "MAXLEN"],
     build: (key: Argument, value: Argument, options: { RANK?: Integer | undefined; MAXLEN?: Integer | undefined }) =>
-    ["LPOS", key, value, ...(options.RANK !== undefined ? ["RANK", options.RANK] : args.NONE), ...(options.MAXLEN !== undefined ? ["MAXLEN", options.MAXLEN] : args.NONE)] },
+    ["LPOS", key, value, ...(options.RANK !== undefined ? ["RANK", args.integer(options.RANK)] : args.NONE), ...(options.MAXLEN !== undefined ? ["MAXLEN", args.integer(options.MAXLEN)] : args.NONE)] },
   lPosCount: { arity: 3, options: ["RANK", "MAXLEN"],
     build: (key: Argument, value: Argument, count: Integer, options: { RANK?: Integer | undefined; MAXLEN?: Integer | undefined }) =>
-    ["LPOS", key, value, "COUNT", count, ...(options.RANK !== undefined ? ["RANK", options.RANK] : args.NONE), ...(options.MAXLEN !== undefined ? ["MAXLEN", options.MAXLEN] : args.NONE)] },
+    ["LPOS", key, value, "COUNT", args.integer(count), ...(options.RANK !== undefined ? ["RANK", args.integer(options.RANK)] : args.NONE), ...(options.MAXLEN !== undefined ? ["MAXLEN", args.integer(options.MAXLEN)] : args.NONE)] },
   lPush: { arity: 2, build: (key: Argument, values: Arguments) => ["LPUSH", key, ...args.oneOrMany(values)] },
   lPushX: { arity: 2, build: (key: Argument, values: Arguments) => ["LPUSHX", key, ...args.oneOrMany(values)] },
-  lRange: { arity: 3, build: (key: Argument, start: Integer, end: Integer) => ["LRANGE", key, start, end] },
-  lRem: { arity: 3, build: (key: Argument, count: Integer, value: Argument) => ["LREM", key, count, value] },
-  lSet: { arity: 3, convert: replies.text, build: (key: Argument, index: Integer, value: Argument) => ["LSET", key, index, value] },
-  lTrim: { arity: 3, convert: replies.text, build: (key: Argument, start: Integer, end: Integer) => ["LTRIM", key, start, end] },
+  lRange: { arity: 3,
+    build: (key: Argument, start: Integer, end: Integer) =>
+    ["LRANGE", key, args.integer(start), args.integer(end)] },
+  lRem: { arity: 3,
+    build: (key: Argument, count: Integer, value: Argument) =>
+    ["LREM", key, args.integer(count), value] },
+  lSet: { arity: 3, convert: replies.text,
+    build: (key: Argument, index: Integer, value: Argument) =>
+    ["LSET", key, args.integer(index), value] },
+  lTrim: { arity: 3, convert: replies.text,
+    build: (key: Argument, start: Integer, end: Integer) =>
+    ["LTRIM", key, args.integer(start), args.integer(end)] },
   rPop: { arity: 1, build: (key: Argument) => ["RPOP", key] },
-  rPopCount: { arity: 2, build: (key: Argument, count: Integer) => ["RPOP", key, count] },
+  rPopCount: { arity: 2, build: (key: Argument, count: Integer) => ["RPOP", key, args.integer(count)] },
   rPopLPush: { arity: 2, build: (src: Argument, dst: Argument) => ["RPOPLPUSH", src, dst] },
   rPush: { arity: 2, build: (key: Argument, values: Arguments) => ["RPUSH", key, ...args.oneOrMany(values)] },
   rPushX: { arity: 2, build: (key: Argument, values: Arguments) => ["RPUSHX", key, ...args.oneOrMany(values)] },
@@ -932,20 +966,20 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   sInter: { arity: 1, convert: replies.array, build: (keys: Arguments) => ["SINTER", ...args.oneOrMany(keys)] },
   sInterCard: { arity: 1, options: ["LIMIT"],
     build: (keys: Arguments, options: { LIMIT?: Integer | undefined }) =>
-    ["SINTERCARD", ...args.counted(keys), ...(options.LIMIT !== undefined ? ["LIMIT", options.LIMIT] : args.NONE)] },
+    ["SINTERCARD", ...args.counted(keys), ...(options.LIMIT !== undefined ? ["LIMIT", args.integer(options.LIMIT)] : args.NONE)] },
   sInterStore: { arity: 2, build: (dest: Argument, keys: Arguments) => ["SINTERSTORE", dest, ...args.oneOrMany(keys)] },
   sIsMember: { arity: 2, build: (key: Argument, value: Argument) => ["SISMEMBER", key, value] },
   sMembers: { arity: 1, convert: replies.array, build: (key: Argument) => ["SMEMBERS", key] },
   smIsMember: { arity: 2, build: (key: Argument, values: Arguments) => ["SMISMEMBER", key, ...args.oneOrMany(values)] },
   sMove: { arity: 3, build: (src: Argument, dst: Argument, value: Argument) => ["SMOVE", src, dst, value] },
   sPop: { arity: 1, build: (key: Argument) => ["SPOP", key] },
-  sPopCount: { arity: 2, convert: replies.array, build: (key: Argument, count: Integer) => ["SPOP", key, count] },
+  sPopCount: { arity: 2, convert: replies.array, build: (key: Argument, count: Integer) => ["SPOP", key, args.integer(count)] },
   sRandMember: { arity: 1, build: (key: Argument) => ["SRANDMEMBER", key] },
-  sRandMemberCount: { arity: 2, convert: replies.array, build: (key: Argument, count: Integer) => ["SRANDMEMBER", key, count] },
+  sRandMemberCount: { arity: 2, convert: replies.array, build: (key: Argument, count: Integer) => ["SRANDMEMBER", key, args.integer(count)] },
   sRem: { arity: 2, build: (key: Argument, values: Arguments) => ["SREM", key, ...args.oneOrMany(values)] },
   sScan: { arity: 2, options: ["MATCH", "COUNT"], convert: replies.setPage,
     build: (key: Argument, cursor: Cursor, options: { MATCH?: Argument | undefined; COUNT?: Integer | undefined }) =>
-    ["SSCAN", key, args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["SSCAN", key, args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   sUnion: { arity: 1, convert: replies.array, build: (keys: Arguments) => ["SUNION", ...args.oneOrMany(keys)] },
   sUnionStore: { arity: 2, build: (dest: Argument, keys: Arguments) => ["SUNIONSTORE", dest, ...args.oneOrMany(keys)] },
   bzPopMax: { arity: 2, convert: replies.poppedMember, build: (keys: Arguments, timeout: number) => ["BZPOPMAX", ...args.oneOrMany(keys), timeout] },
@@ -971,12 +1005,14 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   zLexCount: { arity: 3, build: (key: Argument, min: Argument, max: Argument) => ["ZLEXCOUNT", key, min, max] },
   zmScore: { arity: 2, convert: replies.scores, build: (key: Argument, members: Arguments) => ["ZMSCORE", key, ...args.oneOrMany(members)] },
   zPopMax: { arity: 1, convert: replies.firstScored, build: (key: Argument) => ["ZPOPMAX", key] },
-  zPopMaxCount: { arity: 2, convert: replies.scored, build: (key: Argument, count: Integer) => ["ZPOPMAX", key, count] },
+  zPopMaxCount: { arity: 2, convert: replies.scored, build: (key: Argument, count: Integer) => ["ZPOPMAX", key, args.integer(count)] },
   zPopMin: { arity: 1, convert: replies.firstScored, build: (key: Argument) => ["ZPOPMIN", key] },
-  zPopMinCount: { arity: 2, convert: replies.scored, build: (key: Argument, count: Integer) => ["ZPOPMIN", key, count] },
+  zPopMinCount: { arity: 2, convert: replies.scored, build: (key: Argument, count: Integer) => ["ZPOPMIN", key, args.integer(count)] },
   zRandMember: { arity: 1, build: (key: Argument) => ["ZRANDMEMBER", key] },
-  zRandMemberCount: { arity: 2, build: (key: Argument, count: Integer) => ["ZRANDMEMBER", key, count] },
-  zRandMemberCountWithScores: { arity: 2, convert: replies.scored, build: (key: Argument, count: Integer) => ["ZRANDMEMBER", key, count, "WITHSCORES"] },
+  zRandMemberCount: { arity: 2, build: (key: Argument, count: Integer) => ["ZRANDMEMBER", key, args.integer(count)] },
+  zRandMemberCountWithScores: { arity: 2, convert: replies.scored,
+    build: (key: Argument, count: Integer) =>
+    ["ZRANDMEMBER", key, args.integer(count), "WITHSCORES"] },
   zRange: { arity: 3, options: ["BY", "REV", "LIMIT"],
     build: (key: Argument, min: Argument, max: Argument, options: { BY?: "SCORE" | "LEX" | undefined; REV?: boolean | undefined; LIMIT?: Limit | undefined }) =>
     ["ZRANGE", key, min, max, ...(options.BY !== undefined ? [args.rangeBy(args.word(options.BY, ["SCORE", "LEX"], "BY"))] : args.NONE), ...(args.flag(options.REV, "REV") ? ["REV"] : args.NONE), ...(options.LIMIT !== undefined ? ["LIMIT", ...args.limit(options.LIMIT)] : args.NONE)] },
@@ -998,12 +1034,14 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   zRank: { arity: 2, build: (key: Argument, value: Argument) => ["ZRANK", key, value] },
   zRem: { arity: 2, build: (key: Argument, values: Arguments) => ["ZREM", key, ...args.oneOrMany(values)] },
   zRemRangeByLex: { arity: 3, build: (key: Argument, min: Argument, max: Argument) => ["ZREMRANGEBYLEX", key, min, max] },
-  zRemRangeByRank: { arity: 3, build: (key: Argument, min: Integer, max: Integer) => ["ZREMRANGEBYRANK", key, min, max] },
+  zRemRangeByRank: { arity: 3,
+    build: (key: Argument, min: Integer, max: Integer) =>
+    ["ZREMRANGEBYRANK", key, args.integer(min), args.integer(max)] },
   zRemRangeByScore: { arity: 3, build: (key: Argument, min: Argument, max: Argument) => ["ZREMRANGEBYSCORE", key, min, max] },
   zRevRank: { arity: 2, build: (key: Argument, value: Argument) => ["ZREVRANK", key, value] },
   zScan: { arity: 2, options: ["MATCH", "COUNT"], convert: replies.scoredPage,
     build: (key: Argument, cursor: Cursor, options: { MATCH?: Argument | undefined; COUNT?: Integer | undefined }) =>
-    ["ZSCAN", key, args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["ZSCAN", key, args.cursor(cursor), ...(options.MATCH !== undefined ? ["MATCH", options.MATCH] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   zScore: { arity: 2, convert: replies.optionalScore, build: (key: Argument, value: Argument) => ["ZSCORE", key, value] },
   zUnion: { arity: 1, options: ["AGGREGATE"],
     build: (keys: Weighted, options: { AGGREGATE?: "SUM" | "MIN" | "MAX" | undefined }) =>
@@ -1022,20 +1060,20 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
     ["XADD", key, ...(options.TRIM !== undefined ? [...args.trim(options.TRIM)] : args.NONE), id, ...args.flatten(message)] },
   xAutoClaim: { arity: 5, options: ["COUNT"], convert: replies.autoclaimed,
     build: (key: Argument, group: Argument, consumer: Argument, minIdleTime: Integer, start: Argument, options: { COUNT?: Integer | undefined }) =>
-    ["XAUTOCLAIM", key, group, consumer, minIdleTime, start, ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["XAUTOCLAIM", key, group, consumer, args.integer(minIdleTime), start, ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   xAutoClaimJustId: { arity: 5, options: ["COUNT"], convert: replies.autoclaimedIds,
     build: (key: Argument, group: Argument, consumer: Argument, minIdleTime: Integer, start: Argument, options: { COUNT?: Integer | undefined }) =>
-    ["XAUTOCLAIM", key, group, consumer, minIdleTime, start, ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE), "JUSTID"] },
+    ["XAUTOCLAIM", key, group, consumer, args.integer(minIdleTime), start, ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE), "JUSTID"] },
   xClaim: { arity: 5, options: ["IDLE", "TIME", "RETRYCOUNT", "FORCE", "LASTID"], convert: replies.entries, apart: [["IDLE", "TIME"]],
     build: (key: Argument, group: Argument, consumer: Argument, minIdleTime: Integer, ids: Arguments, options: { IDLE?: Integer | undefined; TIME?: Integer | Date | undefined; RETRYCOUNT?: Integer | undefined; FORCE?: boolean | undefined; LASTID?: Argument | undefined }) =>
-    ["XCLAIM", key, group, consumer, minIdleTime, ...args.oneOrMany(ids), ...(options.IDLE !== undefined ? ["IDLE", options.IDLE] : args.NONE), ...(options.TIME !== undefined ? ["TIME", args.unixMilliseconds(options.TIME)] : args.NONE), ...(options.RETRYCOUNT !== undefined ? ["RETRYCOUNT", options.RETRYCOUNT] : args.NONE), ...(args.flag(options.FORCE, "FORCE") ? ["FORCE"] : args.NONE), ...(options.LASTID !== undefined ? ["LASTID", options.LASTID] : args.NONE)] },
+    ["XCLAIM", key, group, consumer, args.integer(minIdleTime), ...args.oneOrMany(ids), ...(options.IDLE !== undefined ? ["IDLE", args.integer(options.IDLE)] : args.NONE), ...(options.TIME !== undefined ? ["TIME", args.unixMilliseconds(options.TIME)] : args.NONE), ...(options.RETRYCOUNT !== undefined ? ["RETRYCOUNT", args.integer(options.RETRYCOUNT)] : args.NONE), ...(args.flag(options.FORCE, "FORCE") ? ["FORCE"] : args.NONE), ...(options.LASTID !== undefined ? ["LASTID", options.LASTID] : args.NONE)] },
   xClaimJustId: { arity: 5, options: ["IDLE", "TIME", "RETRYCOUNT", "FORCE", "LASTID"], convert: replies.texts, apart: [["IDLE", "TIME"]],
     build: (key: Argument, group: Argument, consumer: Argument, minIdleTime: Integer, ids: Arguments, options: { IDLE?: Integer | undefined; TIME?: Integer | Date | undefined; RETRYCOUNT?: Integer | undefined; FORCE?: boolean | undefined; LASTID?: Argument | undefined }) =>
-    ["XCLAIM", key, group, consumer, minIdleTime, ...args.oneOrMany(ids), ...(options.IDLE !== undefined ? ["IDLE", options.IDLE] : args.NONE), ...(options.TIME !== undefined ? ["TIME", args.unixMilliseconds(options.TIME)] : args.NONE), ...(options.RETRYCOUNT !== undefined ? ["RETRYCOUNT", options.RETRYCOUNT] : args.NONE), ...(args.flag(options.FORCE, "FORCE") ? ["FORCE"] : args.NONE), ...(options.LASTID !== undefined ? ["LASTID", options.LASTID] : args.NONE), "JUSTID"] },
+    ["XCLAIM", key, group, consumer, args.integer(minIdleTime), ...args.oneOrMany(ids), ...(options.IDLE !== undefined ? ["IDLE", args.integer(options.IDLE)] : args.NONE), ...(options.TIME !== undefined ? ["TIME", args.unixMilliseconds(options.TIME)] : args.NONE), ...(options.RETRYCOUNT !== undefined ? ["RETRYCOUNT", args.integer(options.RETRYCOUNT)] : args.NONE), ...(args.flag(options.FORCE, "FORCE") ? ["FORCE"] : args.NONE), ...(options.LASTID !== undefined ? ["LASTID", options.LASTID] : args.NONE), "JUSTID"] },
   xDel: { arity: 2, build: (key: Argument, ids: Arguments) => ["XDEL", key, ...args.oneOrMany(ids)] },
   xGroupCreate: { arity: 3, options: ["MKSTREAM", "ENTRIESREAD"], convert: replies.text,
     build: (key: Argument, group: Argument, id: Argument, options: { MKSTREAM?: boolean | undefined; ENTRIESREAD?: Integer | undefined }) =>
-    ["XGROUP", "CREATE", key, group, id, ...(args.flag(options.MKSTREAM, "MKSTREAM") ? ["MKSTREAM"] : args.NONE), ...(options.ENTRIESREAD !== undefined ? ["ENTRIESREAD", options.ENTRIESREAD] : args.NONE)] },
+    ["XGROUP", "CREATE", key, group, id, ...(args.flag(options.MKSTREAM, "MKSTREAM") ? ["MKSTREAM"] : args.NONE), ...(options.ENTRIESREAD !== undefined ? ["ENTRIESREAD", args.integer(options.ENTRIESREAD)] : args.NONE)] },
   xGroupCreateConsumer: { arity: 3,
     build: (key: Argument, group: Argument, consumer: Argument) =>
     ["XGROUP", "CREATECONSUMER", key, group, consumer] },
@@ -1045,7 +1083,7 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   xGroupDestroy: { arity: 2, build: (key: Argument, group: Argument) => ["XGROUP", "DESTROY", key, group] },
   xGroupSetId: { arity: 3, options: ["ENTRIESREAD"], convert: replies.text,
     build: (key: Argument, group: Argument, id: Argument, options: { ENTRIESREAD?: Integer | undefined }) =>
-    ["XGROUP", "SETID", key, group, id, ...(options.ENTRIESREAD !== undefined ? ["ENTRIESREAD", options.ENTRIESREAD] : args.NONE)] },
+    ["XGROUP", "SETID", key, group, id, ...(options.ENTRIESREAD !== undefined ? ["ENTRIESREAD", args.integer(options.ENTRIESREAD)] : args.NONE)] },
   xInfoConsumers: { arity: 2, convert: replies.infos, build: (key: Argument, group: Argument) => ["XINFO", "CONSUMERS", key, group] },
   xInfoGroups: { arity: 1, convert: replies.infos, build: (key: Argument) => ["XINFO", "GROUPS", key] },
   xInfoStream: { arity: 1, convert: replies.streamInfo, build: (key: Argument) => ["XINFO", "STREAM", key] },
@@ -1053,22 +1091,22 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
   xPending: { arity: 2, convert: replies.pending, build: (key: Argument, group: Argument) => ["XPENDING", key, group] },
   xPendingRange: { arity: 5, options: ["IDLE", "consumer"], convert: replies.deliveries,
     build: (key: Argument, group: Argument, min: Argument, max: Argument, count: Integer, options: { IDLE?: Integer | undefined; consumer?: Argument | undefined }) =>
-    ["XPENDING", key, group, ...(options.IDLE !== undefined ? ["IDLE", options.IDLE] : args.NONE), min, max, count, ...(options.consumer !== undefined ? [options.consumer] : args.NONE)] },
+    ["XPENDING", key, group, ...(options.IDLE !== undefined ? ["IDLE", args.integer(options.IDLE)] : args.NONE), min, max, args.integer(count), ...(options.consumer !== undefined ? [options.consumer] : args.NONE)] },
   xRange: { arity: 3, options: ["COUNT"], convert: replies.entries,
     build: (key: Argument, min: Argument, max: Argument, options: { COUNT?: Integer | undefined }) =>
-    ["XRANGE", key, min, max, ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["XRANGE", key, min, max, ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   xRead: { arity: 1, options: ["COUNT", "BLOCK"], convert: replies.streams,
     build: (streams: Streams, options: { COUNT?: Integer | undefined; BLOCK?: Integer | undefined }) =>
-    ["XREAD", ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE), ...(options.BLOCK !== undefined ? ["BLOCK", options.BLOCK] : args.NONE), "STREAMS", ...args.streams(streams)] },
+    ["XREAD", ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE), ...(options.BLOCK !== undefined ? ["BLOCK", args.integer(options.BLOCK)] : args.NONE), "STREAMS", ...args.streams(streams)] },
   xReadGroup: { arity: 3, options: ["COUNT", "BLOCK", "NOACK"], convert: replies.streams,
     build: (group: Argument, consumer: Argument, streams: Streams, options: { COUNT?: Integer | undefined; BLOCK?: Integer | undefined; NOACK?: boolean | undefined }) =>
-    ["XREADGROUP", "GROUP", group, consumer, ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE), ...(options.BLOCK !== undefined ? ["BLOCK", options.BLOCK] : args.NONE), ...(args.flag(options.NOACK, "NOACK") ? ["NOACK"] : args.NONE), "STREAMS", ...args.streams(streams)] },
+    ["XREADGROUP", "GROUP", group, consumer, ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE), ...(options.BLOCK !== undefined ? ["BLOCK", args.integer(options.BLOCK)] : args.NONE), ...(args.flag(options.NOACK, "NOACK") ? ["NOACK"] : args.NONE), "STREAMS", ...args.streams(streams)] },
   xRevRange: { arity: 3, options: ["COUNT"], convert: replies.entries,
     build: (key: Argument, max: Argument, min: Argument, options: { COUNT?: Integer | undefined }) =>
-    ["XREVRANGE", key, max, min, ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["XREVRANGE", key, max, min, ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   xTrim: { arity: 3, options: ["strategyModifier", "LIMIT"],
     build: (key: Argument, strategy: "MAXLEN" | "MINID", threshold: Argument, options: { strategyModifier?: "=" | "~" | undefined; LIMIT?: Integer | undefined }) =>
-    ["XTRIM", key, args.word(strategy, ["MAXLEN", "MINID"], "strategy"), ...(options.strategyModifier !== undefined ? [args.word(options.strategyModifier, ["=", "~"], "strategyModifier")] : args.NONE), threshold, ...(options.LIMIT !== undefined ? ["LIMIT", options.LIMIT] : args.NONE)] },
+    ["XTRIM", key, args.word(strategy, ["MAXLEN", "MINID"], "strategy"), ...(options.strategyModifier !== undefined ? [args.word(options.strategyModifier, ["=", "~"], "strategyModifier")] : args.NONE), threshold, ...(options.LIMIT !== undefined ? ["LIMIT", args.integer(options.LIMIT)] : args.NONE)] },
   publish: { arity: 2, build: (channel: Argument, message: Argument) => ["PUBLISH", channel, message] },
   pubSubChannels: { arity: 1,
     build: (pattern?: Argument) =>
@@ -1095,13 +1133,22 @@ export const COMMANDS: Record<keyof Commands, Definition> = {
     ["GEODIST", key, place1, place2, ...(unit !== undefined ? [args.word(unit, ["m", "km", "mi", "ft"], "unit")] : args.NONE)] },
   geoSearch: { arity: 3, options: ["SORT", "COUNT"],
     build: (key: Argument, center: Argument | Coordinates, within: Area, options: { SORT?: "ASC" | "DESC" | undefined; COUNT?: Integer | undefined }) =>
-    ["GEOSEARCH", key, ...args.origin(center), ...args.area(within), ...(options.SORT !== undefined ? [args.word(options.SORT, ["ASC", "DESC"], "SORT")] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", options.COUNT] : args.NONE)] },
+    ["GEOSEARCH", key, ...args.origin(center), ...args.area(within), ...(options.SORT !== undefined ? [args.word(options.SORT, ["ASC", "DESC"], "SORT")] : args.NONE), ...(options.COUNT !== undefined ? ["COUNT", args.integer(options.COUNT)] : args.NONE)] },
   eval: { arity: 1, options: ["keys", "arguments"],
     build: (script: Argument, options: { keys?: Arguments | undefined; arguments?: Arguments | undefined }) =>
     ["EVAL", script, ...args.scriptInput(options.keys, options.arguments)] },
   evalSha: { arity: 1, options: ["keys", "arguments"],
     build: (sha: Argument, options: { keys?: Arguments | undefined; arguments?: Arguments | undefined }) =>
     ["EVALSHA", sha, ...args.scriptInput(options.keys, options.arguments)] },
+  fCall: { arity: 1, options: ["keys", "arguments"],
+    build: (key: Argument, options: { keys?: Arguments | undefined; arguments?: Arguments | undefined }) =>
+    ["FCALL", key, ...args.scriptInput(options.keys, options.arguments)] },
+  fCallRo: { arity: 1, options: ["keys", "arguments"],
+    build: (key: Argument, options: { keys?: Arguments | undefined; arguments?: Arguments | undefined }) =>
+    ["FCALL_RO", key, ...args.scriptInput(options.keys, options.arguments)] },
+  functionLoad: { arity: 1, options: ["REPLACE"],
+    build: (code: Argument, options: { REPLACE?: boolean | undefined }) =>
+    ["FUNCTION", "LOAD", ...(args.flag(options.REPLACE, "REPLACE") ? ["REPLACE"] : args.NONE), code] },
   scriptLoad: { arity: 1, convert: replies.text, build: (script: Argument) => ["SCRIPT", "LOAD", script] },
   flushAll: { arity: 1, convert: replies.text,
     build: (mode?: "ASYNC" | "SYNC") =>

@@ -9,8 +9,6 @@ import type { Argument, Conversion, Definition, IteratorDefinition } from "./typ
 export const SEND = Symbol("send");
 /** @internal The method of a builder that adds a command. */
 export const QUEUE = Symbol("queue");
-/** @internal The property of a client with a function that sees each command of its batches. */
-export const INSPECT = Symbol("inspect");
 
 type Pages = Record<string, (...parameters: unknown[]) => Promise<Record<string, unknown>>>;
 

@@ -1,6 +1,5 @@
 /** A session with command methods. */
 import type { CommandArgument } from "../argument.js";
-import { ClientError } from "../client/error.js";
 import { checkNoExtra } from "../client/options.js";
 import { type Script, type ScriptInput, scriptCommand } from "../client/script.js";
 import { ArgumentError } from "../error.js";
@@ -14,14 +13,17 @@ import type { Arguments } from "./types.js";
 /** A reserved connection, from `Redis.session`. If it is lost, so are the watched keys (`session_lost`): start a new session. */
 export class CommandSession<Text = string> extends Sender<Text> {
   readonly #submit: <T>(argv: CommandArgument[]) => Promise<T>;
+  readonly #transact: (commands: CommandArgument[][]) => Promise<Reply[] | null>;
   /** Whether `MULTI` was sent, and not yet `EXEC` or `DISCARD`. */
   #isQueueing = false;
-  /** Set if a batch has sent that `MULTI`. No other command may join its transaction. */
-  #batchState: "queueing" | "interrupted" | undefined;
 
   /** @internal */
-  constructor(submit: <T>(argv: CommandArgument[]) => Promise<T>) {
+  constructor(
+    submit: <T>(argv: CommandArgument[]) => Promise<T>,
+    transact: (commands: CommandArgument[][]) => Promise<Reply[] | null>,
+  ) {
     super();
+    this.#transact = transact;
     this.#submit = submit;
   }
 
@@ -30,8 +32,6 @@ export class CommandSession<Text = string> extends Sender<Text> {
   readonly call = <T = Reply>(...argv: CommandArgument[]): Promise<T> => {
     const first = text(argv[0] ?? "");
     const name = typeof first === "string" ? first.toUpperCase() : "";
-    if (this.#batchState === "interrupted" && name === "DISCARD") this.#batchState = undefined;
-    if (this.#batchState) return Promise.reject(this.#queueingError());
     const reply = this.#submit<T>(argv);
     if (name === "EXEC" || name === "DISCARD" || name === "RESET") {
       this.#isQueueing = false;
@@ -62,11 +62,27 @@ export class CommandSession<Text = string> extends Sender<Text> {
     return text(await this[SEND](["UNWATCH"]));
   }
 
+  /** Waits up to `timeoutMs` for replicas to have the session's writes, and gives their number. */
+  wait(replicas: number, timeoutMs: number): Promise<number>;
+  async wait(replicas: number, timeoutMs: number, ...extra: unknown[]): Promise<number> {
+    checkNoExtra(extra, "wait(replicas, timeoutMs)");
+    return this[SEND](["WAIT", replicas, timeoutMs]);
+  }
+
+  /** Waits like {@link wait} until those writes are on disk, and gives the number of primaries and of replicas. */
+  waitAof(local: number, replicas: number, timeoutMs: number): Promise<[number, number]>;
+  async waitAof(local: number, replicas: number, timeoutMs: number, ...extra: unknown[]): Promise<[number, number]> {
+    checkNoExtra(extra, "waitAof(local, replicas, timeoutMs)");
+    return this[SEND](["WAITAOF", local, replicas, timeoutMs]);
+  }
+
   /** Returns a builder of a transaction on this connection. Its `exec` gives `null` if a watched key has changed. */
   multi(): Batch<null, Text>;
   multi(...extra: unknown[]): Batch<null, Text> {
     checkNoExtra(extra, "multi()");
-    return new Batch<null, Text>((commands) => this.#transact(commands));
+    return new Batch<null, Text>((commands) =>
+      this.#isQueueing ? Promise.reject(this.#queueingError()) : this.#transact(commands),
+    );
   }
 
   /** The same as {@link multi}. */
@@ -84,37 +100,6 @@ export class CommandSession<Text = string> extends Sender<Text> {
 
   /** The reply `QUEUED` is not of a method's type, and could pass for a key's value. */
   #queueingError(): Error {
-    if (this.#batchState === "interrupted")
-      return new ClientError("session_lost", "the session's transaction was interrupted; start a new session");
-    if (this.#batchState) return new ArgumentError("the session's transaction is running; wait for its result first");
     return new ArgumentError("after MULTI the server only replies QUEUED; queue commands with call(), or use multi()");
-  }
-
-  /** Waits for each reply: after a refused `MULTI`, commands that were sent with it would run on their own. */
-  async #transact(commands: CommandArgument[][]): Promise<Reply[] | null> {
-    if (this.#isQueueing) throw this.#queueingError();
-    // The caller may reuse its buffers while the earlier commands wait.
-    const copies = commands.map((argv) =>
-      argv.map((argument) => (argument instanceof Uint8Array ? new Uint8Array(argument) : argument)),
-    );
-    this.#isQueueing = true;
-    this.#batchState = "queueing";
-    try {
-      await this.#submit(["MULTI"]);
-    } catch (error) {
-      this.#isQueueing = error instanceof ClientError ? error.mayBeDone : !(error instanceof ReplyError);
-      this.#batchState = this.#isQueueing ? "interrupted" : undefined;
-      throw error;
-    }
-    try {
-      for (const argv of copies) await this.#submit(argv);
-    } catch (error) {
-      this.#batchState = undefined;
-      // If this fails too, the connection is lost, and the first error says why.
-      await this.call("DISCARD").catch(() => {});
-      throw error;
-    }
-    this.#batchState = undefined;
-    return this.call<Reply[] | null>("EXEC");
   }
 }

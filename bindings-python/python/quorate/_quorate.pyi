@@ -2764,6 +2764,13 @@ class RedisClient:
 
         Pass the commands without ``MULTI`` and ``EXEC``. Raises `ClientError`, like `submit`.
         """
+    def submit_transaction_in(self, /, session: SupportsIndex, commands: SupportsGetItem[int, Iterable[Any]], now: SupportsIndex) -> int:
+        """
+        Submits a transaction in a session, and returns its request ID.
+
+        Pass the commands without ``MULTI`` and ``EXEC``. The reply is that of ``EXEC``, or the error that has kept the
+        transaction from running. Raises `ClientError`, like `submit_in`.
+        """
     def subscribe(self, /, name: Buffer | str, now: SupportsIndex, *, pattern: bool = False, sharded: bool = False) -> int:
         """
         Subscribes to a channel, and returns the ID of the request whose `Done` confirms it.
@@ -2791,6 +2798,12 @@ class RedisClient:
     def waiting(self, /) -> int:
         """
         The total size in bytes of the commands awaiting replies. Use it for backpressure.
+        """
+    def wind_down(self, /) -> bool:
+        """
+        Call this to close gracefully, and again after each round of polling. Returns whether the sockets can be closed.
+
+        That is so once every command has ended, apart from those that block without a limit.
         """
 
 @final
@@ -3013,7 +3026,7 @@ class Router:
         carry.
 
         ``SCAN`` covers the whole cluster, node by node: start with cursor 0, and continue with each reply's cursor
-        until it is 0 again. Keys whose slots move during the scan may be missed.
+        until it is 0 again. A cursor is valid only on its router.
 
         Raises `PlanError` if the command is unknown, has the wrong number of arguments, or spans slots and cannot be
         split. Raises `RouteError` (code ``changes_connection``) if it would change the state of a shared connection, as

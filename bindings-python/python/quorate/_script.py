@@ -6,6 +6,7 @@ from collections.abc import Coroutine, Iterable
 from typing import TYPE_CHECKING, Any, Self, TypeAlias, TypeVar, overload
 
 from ._commands.base import Queue, Sender
+from ._commands.watching import Watching
 from ._drivers.base import Driver
 from ._drivers.observable import Observable
 from ._drivers.provider import is_async
@@ -44,7 +45,7 @@ class _Script:
     def _run(self, keys: Keys, args: Arguments, client: object) -> Any:
         listed = _listed("keys", keys)
         argv = (self._command, self._source, len(listed), *listed, *_listed("args", args))
-        target = self._redis if client is None else client
+        target = self._redis if client is None else client._target if isinstance(client, Watching) else client
         if isinstance(target, Queue):
             return target.call(*argv)
         if not isinstance(target, Sender) or is_async(target.call) != is_async(self._redis.call):

@@ -21,24 +21,24 @@ from __future__ import annotations
 import asyncio
 import math
 import ssl
-from collections.abc import AsyncIterator, Coroutine, Generator, Iterable
-from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
+from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Iterable
+from contextlib import asynccontextmanager, nullcontext
 from os import getpid
 from time import monotonic
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Generic, Literal, Self, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, Self, Unpack, overload
 
-from ._commands.arguments import Argument, Arguments, one_or_many
+from ._commands.arguments import Argument, Arguments, Pairs, flatten, one_or_many
 from ._commands.base import Command, MultiTracker, String
 from ._commands.builders import AsyncBatch as Batch
-from ._commands.builders import AsyncPortedBatch as PortedBatch
-from ._commands.builders import run_async_transaction
-from ._commands.generated.aio import AsyncCommands, PortedCommands
+from ._commands.builders import checked
+from ._commands.generated.aio import AsyncCommands
 from ._commands.replies import info_by_node
+from ._commands.watching import Watching, run_async
 from ._drivers.base import CLEANUP_SECONDS, Driver, Operation, SessionState, check_seconds, closed_error, node_names, now_ms
 from ._drivers.endpoint import AddressMap
 from ._drivers.event_loop import EventLoopDriver
-from ._drivers.keywords import connect_arguments
+from ._drivers.keywords import Options, connect_arguments
 from ._drivers.messages import Item, MessageQueue, channel_list, ended_error
 from ._drivers.observable import Observable
 from ._drivers.provider import AsyncProvider
@@ -79,9 +79,6 @@ __all__ = [
     "LockError",
     "LockNotOwnedError",
     "Messages",
-    "PortedBatch",
-    "PortedRedis",
-    "PortedSession",
     "Redis",
     "RedisLock",
     "ReplyError",
@@ -90,6 +87,7 @@ __all__ = [
     "Subscription",
     "Transaction",
     "Watch",
+    "Watching",
     "connect",
     "from_url",
     "lock",
@@ -154,30 +152,37 @@ def connect(
 
 
 @overload
-def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Unpack[Options]) -> Redis[bytes]: ...
 @overload
-def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+def from_url(url: str, *, decode_responses: Literal[True], **options: Unpack[Options]) -> Redis[str]: ...
 @overload
-def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
-def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
-    """Returns a client with redis-py's defaults: replies are `bytes`, `set` gives `True`, and `pipeline()` is atomic.
+def from_url(url: str, *, decode_responses: bool, **options: Unpack[Options]) -> Redis: ...
+def from_url(url: str, *, decode_responses: bool = False, **options: Unpack[Options]) -> Redis:
+    """Returns the same client as `connect`, from redis-py's arguments. Replies are `bytes` without `decode_responses`.
 
-    `options` are those of the URL, such as ``db`` and ``socket_timeout``, and those of `connect`. As in redis-py, the URL wins.
+    `options` are those of the URL, such as ``db`` and ``socket_timeout``, and those of `connect`. None may contradict the URL.
     """
-    return PortedRedis(**connect_arguments(url, decode_responses, options))
+    return Redis(**connect_arguments(url, decode_responses, options))
 
 
-class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]], Batch[list[Any]], Script, RedisLock]):
-    """A client, as `connect` returns it.
+class _Commands(AsyncCommands[String]):
+    async def mget(self, keys: Arguments, *args: Argument) -> list[String | None]:
+        """Returns the values of keys, in their order. Without keys, it sends nothing."""
+        listed = [*one_or_many(keys), *args]
+        return await super().mget(listed) if listed else []
+
+
+class Redis(_Commands[String], SharedMethods[Coroutine[Any, Any, list[Any]], Batch[list[Any]], Script, RedisLock]):
+    """A client, as `connect` and `from_url` return it.
 
     It belongs to the event loop that first uses it, and raises `RuntimeError` in another. After that loop is closed, or in a
     forked child, it opens new connections, with the same login.
     """
 
-    _plain_batch = Batch
-    _batch: type[Batch[Any]] = Batch
+    _batch = Batch
     _script = Script
     _lock = RedisLock
+    _watch: Callable[..., Any] = run_async
 
     def __init__(
         self,
@@ -198,15 +203,15 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
 
     @overload
     @staticmethod
-    def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+    def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Unpack[Options]) -> Redis[bytes]: ...
     @overload
     @staticmethod
-    def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+    def from_url(url: str, *, decode_responses: Literal[True], **options: Unpack[Options]) -> Redis[str]: ...
     @overload
     @staticmethod
-    def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
+    def from_url(url: str, *, decode_responses: bool, **options: Unpack[Options]) -> Redis: ...
     @staticmethod
-    def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
+    def from_url(url: str, *, decode_responses: bool = False, **options: Unpack[Options]) -> Redis:
         """The same as the module's `from_url`."""
         return from_url(url, decode_responses=decode_responses, **options)
 
@@ -238,6 +243,12 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
             return info
         return info_by_node(await self.call_on_each("primaries", "INFO", *([] if section is None else [section]), *args))
 
+    async def mset_nonatomic(self, mapping: Pairs) -> bool:
+        """Sets several keys one by one, so that in a cluster they may have different slots. A failure may leave some set."""
+        words = list(flatten(mapping))
+        await self.pipeline([("SET", *pair) for pair in zip(words[::2], words[1::2], strict=True)], transaction=False)
+        return True
+
     async def nodes(self, which: Nodes = "all") -> list[str]:
         """Returns the sorted addresses of ``"all"`` data servers, of the ``"primaries"`` or of the ``"replicas"``."""
         return node_names(await self._execute(Driver.submit_nodes, which))
@@ -264,8 +275,8 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
     ) -> AsyncIterator[Subscription[String]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``async with`` block ends.
 
-        Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. That is an event
-        and a log line, and `Messages.missed` counts them.
+        Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. `Messages.missed`
+        counts them. Without `limit`, the reader also gets a `ClientError` (code ``full``) at the gap, and can then read on.
         """
         messages = Subscription[String](limit, channel_list(channels, patterns, sharded))
         messages._redis = self
@@ -283,7 +294,7 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
         """Reserves a connection, for ``WATCH``, ``MULTI`` and ``EXEC``, until the ``async with`` block ends."""
         state = SessionState()
         try:
-            yield self._session(state)
+            yield Session(self, state)
         finally:
             state.is_ended = True
             self._notify(Driver.end_session, state)
@@ -307,18 +318,27 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
             driver.loop.call_soon_threadsafe(driver.flush)
 
     async def aclose(self, *, drain: float | None = None) -> None:
-        """Closes all connections. Calls that wait for a reply raise a `ClientError` (code ``closed``).
+        """Refuses new calls, waits for the accepted ones to end, and closes all connections.
 
-        With `drain`, it first waits up to that many seconds for their replies, and refuses new calls meanwhile. Tasks that
-        were created before may still make their first call.
+        Calls that block without a limit, or that still wait after `drain` seconds, raise a `ClientError` (code ``closed``).
+        Tasks that were created before may still make their first call.
         """
         check_seconds("drain", drain)
         try:
-            if drain:
+            if drain != 0:
                 await asyncio.sleep(0)
-                await self._drain(drain)
+                await self._drain(math.inf if drain is None else drain)
         finally:
             await self._close()
+
+    async def destroy(self) -> None:
+        """Closes all connections at once. Calls that wait for a reply raise a `ClientError` (code ``closed``)."""
+        await self._close()
+
+    def __await__(self) -> Generator[None, None, Self]:
+        """Returns this client, for ``await from_url(...)``."""
+        yield from ()
+        return self
 
     async def __aenter__(self) -> Self:
         return self
@@ -376,8 +396,10 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
                 driver.stop_waiting(future, requests)
                 raise
 
-    async def _execute_all(self, operation: Operation, commands: Iterable[Iterable[str | bytes | float]]) -> Any:
-        return await self._execute(operation, [list(argv) for argv in commands])
+    async def _execute_all(
+        self, operation: Operation, commands: Iterable[Iterable[str | bytes | float]], raise_on_error: bool = False
+    ) -> Any:
+        return checked(await self._execute(operation, [list(argv) for argv in commands]), raise_on_error)
 
     def _notify(self, operation: Operation, argument: object) -> asyncio.Future[Any] | None:
         """Starts a cleanup whose outcome does not matter. Returns a future for its end, unless the connections are gone."""
@@ -412,9 +434,6 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
         self._driver = self._latest_driver = replacement
         return replacement
 
-    def _session(self, state: SessionState) -> Session[String]:
-        return Session(self, state)
-
     def _send_cleanup(self, argv: Command) -> None:
         self._notify(Driver.submit, argv)
 
@@ -422,7 +441,7 @@ class Redis(AsyncCommands[String], SharedMethods[Coroutine[Any, Any, list[Any]],
         return [self._latest_driver] if self._latest_driver else []
 
 
-class Session(AsyncCommands[String]):
+class Session(_Commands[String]):
     """A reserved connection, from `Redis.session`.
 
     If it is lost, so are the watched keys: calls raise a `ClientError` (code ``session_lost``). Start again in a new session.
@@ -450,7 +469,20 @@ class Session(AsyncCommands[String]):
 
     def transaction(self) -> Batch[list[Any] | None]:
         """Returns a `Batch` for a transaction on this connection. Its result is `None` if a watched key has changed."""
-        return self._redis._batch(lambda commands: run_async_transaction(self, self._submit, commands))
+        return self._redis._batch(self._transact)
+
+    async def wait(self, num_replicas: int, timeout: int) -> int:
+        """Waits up to `timeout` milliseconds for replicas to have the session's writes, and returns their number."""
+        return int(await self.call("WAIT", num_replicas, timeout))
+
+    async def waitaof(self, num_local: int, num_replicas: int, timeout: int) -> list[int]:
+        """Waits like `wait` until those writes are on disk, and returns the number of primaries and of replicas."""
+        return list(await self.call("WAITAOF", num_local, num_replicas, timeout))
+
+    def _transact(self, commands: list[Command]) -> Any:
+        if self._is_queueing:
+            raise self._queueing_error()
+        return self._redis._execute(Driver.submit_transaction_in_session, (self._state, commands))
 
 
 _MAX_BUSY_SECONDS = 0.002
@@ -552,42 +584,3 @@ class Subscription(Messages[Message], Generic[String]):
 
         def __aiter__(self) -> Self: ...
         async def __anext__(self) -> TypedMessage[String]: ...
-
-
-class PortedRedis(PortedCommands[String], Redis[String]):
-    """A `Redis` with redis-py's defaults, as `from_url` returns it."""
-
-    _batch = PortedBatch
-
-    def __await__(self) -> Generator[None, None, Self]:
-        """Returns this client, for ``await from_url(...)``."""
-        yield from ()
-        return self
-
-    @overload
-    def pipeline(
-        self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = True
-    ) -> Coroutine[Any, Any, list[Any]]: ...
-    @overload
-    def pipeline(self, commands: bool = True, /, *, transaction: bool = True) -> PortedBatch[list[Any]]: ...
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]] | bool = True, *, transaction: bool = True) -> Any:
-        """Works like `Redis.pipeline`, but is a transaction, except for ``pipeline(False)`` and ``transaction=False``."""
-        if isinstance(commands, bool):
-            return PortedBatch(self.transaction if commands and transaction else super().pipeline)
-        return super().pipeline(commands, transaction=transaction)
-
-    async def mget(self, keys: Arguments, *args: Argument) -> list[String | None]:
-        """Returns the values of keys, in their order. Without keys, it sends nothing."""
-        listed = [*one_or_many(keys), *args]
-        return await super().mget(listed) if listed else []
-
-    if TYPE_CHECKING:
-
-        def session(self) -> AbstractAsyncContextManager[PortedSession[String]]: ...  # type: ignore[override]
-
-    def _session(self, state: SessionState) -> Session[String]:
-        return PortedSession(self, state)
-
-
-class PortedSession(PortedCommands[String], Session[String]):
-    """The `Session` of a client of `from_url`."""

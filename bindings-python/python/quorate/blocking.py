@@ -19,22 +19,22 @@ import ssl
 import sys
 import time
 import weakref
-from collections.abc import Iterable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Generic, Literal, Self, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, Self, Unpack, overload
 
-from ._commands.arguments import Argument, Arguments, one_or_many
+from ._commands.arguments import Argument, Arguments, Pairs, flatten, one_or_many
 from ._commands.base import Command, MultiTracker, String
 from ._commands.builders import BlockingBatch as Batch
-from ._commands.builders import BlockingPortedBatch as PortedBatch
-from ._commands.builders import run_blocking_transaction
-from ._commands.generated.blocking import BlockingCommands, PortedCommands
+from ._commands.builders import checked
+from ._commands.generated.blocking import BlockingCommands
 from ._commands.replies import info_by_node
+from ._commands.watching import Watching, run_blocking
 from ._drivers.base import Driver, Operation, SessionState, check_seconds, closed_error, node_names
 from ._drivers.dispatcher import Call, Dispatcher, no_operation
 from ._drivers.endpoint import AddressMap
-from ._drivers.keywords import connect_arguments
+from ._drivers.keywords import Options, connect_arguments
 from ._drivers.messages import Channel, Item, MessageQueue, channel_list, ended_error
 from ._drivers.observable import Observable
 from ._drivers.provider import Provider, is_async
@@ -71,9 +71,6 @@ __all__ = [
     "LockError",
     "LockNotOwnedError",
     "Messages",
-    "PortedBatch",
-    "PortedRedis",
-    "PortedSession",
     "Redis",
     "RedisLock",
     "ReplyError",
@@ -82,6 +79,7 @@ __all__ = [
     "Subscription",
     "Transaction",
     "Watch",
+    "Watching",
     "connect",
     "from_url",
 ]
@@ -134,23 +132,30 @@ def connect(
 
 
 @overload
-def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Unpack[Options]) -> Redis[bytes]: ...
 @overload
-def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+def from_url(url: str, *, decode_responses: Literal[True], **options: Unpack[Options]) -> Redis[str]: ...
 @overload
-def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
-def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
-    """Returns a client with redis-py's defaults, like `quorate.aio.from_url`."""
-    return PortedRedis(**connect_arguments(url, decode_responses, options))
+def from_url(url: str, *, decode_responses: bool, **options: Unpack[Options]) -> Redis: ...
+def from_url(url: str, *, decode_responses: bool = False, **options: Unpack[Options]) -> Redis:
+    """Returns a client from redis-py's arguments, like `quorate.aio.from_url`."""
+    return Redis(**connect_arguments(url, decode_responses, options))
 
 
-class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]], Script, RedisLock]):
-    """A client, as `connect` returns it. In a forked child it opens new connections, with the same login."""
+class _Commands(BlockingCommands[String]):
+    def mget(self, keys: Arguments, *args: Argument) -> list[String | None]:
+        """Returns the values of keys, in their order. Without keys, it sends nothing."""
+        listed = [*one_or_many(keys), *args]
+        return super().mget(listed) if listed else []
 
-    _plain_batch = Batch
-    _batch: type[Batch[Any]] = Batch
+
+class Redis(_Commands[String], SharedMethods[list[Any], Batch[list[Any]], Script, RedisLock]):
+    """A client, as `connect` and `from_url` return it. In a forked child it opens new connections, with the same login."""
+
+    _batch = Batch
     _script = Script
     _lock = RedisLock
+    _watch: Callable[..., Any] = run_blocking
 
     def __init__(
         self,
@@ -170,15 +175,15 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
 
     @overload
     @staticmethod
-    def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+    def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Unpack[Options]) -> Redis[bytes]: ...
     @overload
     @staticmethod
-    def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+    def from_url(url: str, *, decode_responses: Literal[True], **options: Unpack[Options]) -> Redis[str]: ...
     @overload
     @staticmethod
-    def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
+    def from_url(url: str, *, decode_responses: bool, **options: Unpack[Options]) -> Redis: ...
     @staticmethod
-    def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
+    def from_url(url: str, *, decode_responses: bool = False, **options: Unpack[Options]) -> Redis:
         """The same as the module's `from_url`."""
         return from_url(url, decode_responses=decode_responses, **options)
 
@@ -198,6 +203,12 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
         if not isinstance(info.get("nodes"), list):
             return info
         return info_by_node(self.call_on_each("primaries", "INFO", *([] if section is None else [section]), *args))
+
+    def mset_nonatomic(self, mapping: Pairs) -> bool:
+        """Sets several keys one by one, so that in a cluster they may have different slots. A failure may leave some set."""
+        words = list(flatten(mapping))
+        self.pipeline([("SET", *pair) for pair in zip(words[::2], words[1::2], strict=True)], transaction=False)
+        return True
 
     def nodes(self, which: Nodes = "all") -> list[str]:
         """Returns the sorted addresses of ``"all"`` data servers, of the ``"primaries"`` or of the ``"replicas"``."""
@@ -225,8 +236,8 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
     ) -> Iterator[Subscription[String]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``with`` block ends.
 
-        Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. That is an event
-        and a log line, and `Messages.missed` counts them.
+        Beyond `limit` unread messages, or by default beyond 128 MiB, the oldest are dropped. `Messages.missed`
+        counts them. Without `limit`, the reader also gets a `ClientError` (code ``full``) at the gap, and can then read on.
         """
         messages = Subscription[String](self, limit, channel_list(channels, patterns, sharded))
         # Not `finally`: an interrupted cleanup gets a second try. If that is interrupted too, the I/O thread finds the flag.
@@ -245,7 +256,7 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
         self._dispatcher()
         state = SessionState()
         try:
-            yield self._session(state)
+            yield Session(self, state)
             state.is_ended = True
             self._clean_up(Driver.end_session, state, state, wait=True)
         except BaseException:
@@ -269,16 +280,16 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
         dispatcher.broadcast(Driver.login, None, wait=True)
 
     def close(self, *, drain: float | None = None) -> None:
-        """Closes all connections. Calls that other threads wait for raise a `ClientError` (code ``closed``).
+        """Refuses new calls, waits for the accepted ones to end, and closes all connections.
 
-        With `drain`, it first waits up to that many seconds for their replies, and refuses new calls meanwhile.
+        Calls that block without a limit, or that still wait after `drain` seconds, raise a `ClientError` (code ``closed``).
         """
         check_seconds("drain", drain)
         self._settings.refuses_calls = True
         dispatcher = self._by_process.get(os.getpid())
         try:
-            if drain and dispatcher:
-                dispatcher.wait_until_idle(drain)
+            if drain != 0 and dispatcher and not self._settings.is_closed:
+                dispatcher.wait_until_idle(math.inf if drain is None else drain)
         finally:
             self._settings.is_closed = True
             if dispatcher:
@@ -287,11 +298,26 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
         for driver in dispatcher.drivers() if dispatcher else ():
             driver.events.wait()
 
+    def destroy(self) -> None:
+        """Closes all connections at once. Calls that other threads wait for raise a `ClientError` (code ``closed``)."""
+        self.close(drain=0)
+
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
-        self.close()
+        self.close(drain=0 if isinstance(error, KeyboardInterrupt) else None)
+
+    def __del__(self) -> None:
+        """Closes the connections without a `ResourceWarning`, because redis-py's users rarely call `close`."""
+        super().__del__()
+        if (
+            not sys.is_finalizing()
+            and (dispatcher := getattr(self, "_by_process", {}).get(os.getpid()))
+            and not self._settings.is_closed
+        ):
+            self._settings.is_closed = True
+            dispatcher.broadcast(no_operation, None, wait=False)
 
     def _execute(self, operation: Operation, argument: object, session: SessionState | None = None) -> Any:
         call, driver = Call(operation, argument, session), session.driver if session else None
@@ -302,11 +328,10 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
             trace.result = self._dispatcher().find(driver).execute(call)
             return trace.result
 
-    def _execute_all(self, operation: Operation, commands: Iterable[Iterable[str | bytes | float]]) -> Any:
-        return self._execute(operation, [list(argv) for argv in commands])
-
-    def _session(self, state: SessionState) -> Session[String]:
-        return Session(self, state)
+    def _execute_all(
+        self, operation: Operation, commands: Iterable[Iterable[str | bytes | float]], raise_on_error: bool = False
+    ) -> Any:
+        return checked(self._execute(operation, [list(argv) for argv in commands]), raise_on_error)
 
     def _send_cleanup(self, argv: Command) -> None:
         self._clean_up(Driver.submit, argv, wait=True)
@@ -331,7 +356,7 @@ class Redis(BlockingCommands[String], SharedMethods[list[Any], Batch[list[Any]],
             dispatcher.broadcast(operation, argument, session, wait=wait)
 
 
-class Session(BlockingCommands[String]):
+class Session(_Commands[String]):
     """A reserved connection, from `Redis.session`.
 
     If it is lost, so are the watched keys: calls raise a `ClientError` (code ``session_lost``). Start again in a new session.
@@ -359,7 +384,20 @@ class Session(BlockingCommands[String]):
 
     def transaction(self) -> Batch[list[Any] | None]:
         """Returns a `Batch` for a transaction on this connection. Its result is `None` if a watched key has changed."""
-        return self._redis._batch(lambda commands: run_blocking_transaction(self, self._submit, commands))
+        return self._redis._batch(self._transact)
+
+    def wait(self, num_replicas: int, timeout: int) -> int:
+        """Waits up to `timeout` milliseconds for replicas to have the session's writes, and returns their number."""
+        return int(self.call("WAIT", num_replicas, timeout))
+
+    def waitaof(self, num_local: int, num_replicas: int, timeout: int) -> list[int]:
+        """Waits like `wait` until those writes are on disk, and returns the number of primaries and of replicas."""
+        return list(self.call("WAITAOF", num_local, num_replicas, timeout))
+
+    def _transact(self, commands: list[Command]) -> Any:
+        if self._is_queueing:
+            raise self._queueing_error()
+        return self._redis._execute(Driver.submit_transaction_in_session, (self._state, commands), self._state)
 
 
 class Messages(MessageQueue[Item]):
@@ -450,46 +488,3 @@ class Subscription(Messages[Message], Generic[String]):
 
         def __iter__(self) -> Self: ...
         def __next__(self) -> TypedMessage[String]: ...
-
-
-class PortedRedis(PortedCommands[String], Redis[String]):
-    """A `Redis` with redis-py's defaults, as `from_url` returns it."""
-
-    _batch = PortedBatch
-
-    @overload
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = True) -> list[Any]: ...
-    @overload
-    def pipeline(self, commands: bool = True, /, *, transaction: bool = True) -> PortedBatch[list[Any]]: ...
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]] | bool = True, *, transaction: bool = True) -> Any:
-        """Works like `Redis.pipeline`, but is a transaction, except for ``pipeline(False)`` and ``transaction=False``."""
-        if isinstance(commands, bool):
-            return PortedBatch(self.transaction if commands and transaction else super().pipeline)
-        return super().pipeline(commands, transaction=transaction)
-
-    def mget(self, keys: Arguments, *args: Argument) -> list[String | None]:
-        """Returns the values of keys, in their order. Without keys, it sends nothing."""
-        listed = [*one_or_many(keys), *args]
-        return super().mget(listed) if listed else []
-
-    if TYPE_CHECKING:
-
-        def session(self) -> AbstractContextManager[PortedSession[String]]: ...  # type: ignore[override]
-
-    def __del__(self) -> None:
-        """Closes the connections without a `ResourceWarning`, because redis-py's users rarely call `close`."""
-        super().__del__()
-        if (
-            not sys.is_finalizing()
-            and (dispatcher := getattr(self, "_by_process", {}).get(os.getpid()))
-            and not self._settings.is_closed
-        ):
-            self._settings.is_closed = True
-            dispatcher.broadcast(no_operation, None, wait=False)
-
-    def _session(self, state: SessionState) -> Session[String]:
-        return PortedSession(self, state)
-
-
-class PortedSession(PortedCommands[String], Session[String]):
-    """The `Session` of a client of `from_url`."""

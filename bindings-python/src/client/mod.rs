@@ -277,6 +277,26 @@ impl RedisClient {
         taken.map_err(|refused| error::client(&refused))
     }
 
+    /// Submits a transaction in a session, and returns its request ID.
+    ///
+    /// Pass the commands without ``MULTI`` and ``EXEC``. The reply is that of ``EXEC``, or the error that has kept the
+    /// transaction from running. Raises `ClientError`, like `submit_in`.
+    fn submit_transaction_in(&self, py: Python<'_>, session: u64, commands: Vec<Argv<'_>>, now: u64) -> PyResult<u64> {
+        let taken = self
+            .0
+            .lock(py)?
+            .client
+            .submit_transaction_in(session, &borrowed(&commands)?, now);
+        taken.map_err(|refused| error::client(&refused))
+    }
+
+    /// Call this to close gracefully, and again after each round of polling. Returns whether the sockets can be closed.
+    ///
+    /// That is so once every command has ended, apart from those that block without a limit.
+    fn wind_down(&self, py: Python<'_>) -> PyResult<bool> {
+        Ok(self.0.lock(py)?.client.wind_down())
+    }
+
     /// Ends a session. Its keys are unwatched, and its pending requests get no reply.
     ///
     /// Raises `ClientError` (code ``unknown_session``) if the session is unknown or has already ended.

@@ -123,7 +123,7 @@ impl Router {
     /// carry.
     ///
     /// ``SCAN`` covers the whole cluster, node by node: start with cursor 0, and continue with each reply's cursor
-    /// until it is 0 again. Keys whose slots move during the scan may be missed.
+    /// until it is 0 again. A cursor is valid only on its router.
     ///
     /// Raises `PlanError` if the command is unknown, has the wrong number of arguments, or spans slots and cannot be
     /// split. Raises `RouteError` (code ``changes_connection``) if it would change the state of a shared connection, as

@@ -116,7 +116,7 @@ pub(super) mod fixture {
 
         /// Sends a connection's commands, and returns their words.
         pub(crate) fn send(&mut self, index: usize) -> String {
-            let range = self.connections[index].queue.send();
+            let range = self.connections[index].queue.send(false);
             let text = String::from_utf8_lossy(self.connections[index].queue.slice(range));
             Vec::from_iter(
                 text.split_terminator("\r\n")

@@ -79,7 +79,6 @@
 
 // Design decisions:
 // - Events and credential requests are outputs that a driver must turn on, so an event that is off is not built.
-// - `from_url` and `createClient` stand beside `connect`, because they have the defaults of redis-py and node-redis.
 // - Connect options are a query, not fields of `Connect`. Most drivers need none of them.
 // - A cluster's plain command is registered with the router only when the router next changes (`routed.rs`).
 //   Registering costs more than all the rest of a command. A property test compares both ways.
@@ -92,10 +91,8 @@
 //   full, and a forked child needs no copy.
 // - A dead connection is told from a held command by `CLIENT LIST ID` on a second one (`health.rs`). A `PING` is also
 //   answered during `CLIENT PAUSE WRITE`, or while a large write is still arriving.
-// - A lone `WAIT` uses the shared connection, and the other callers leave if it is slow. The usual case then needs no
-//   further command or permission.
-// - An empty `FUNCTION RESTORE` joins the writes of several connections. The others may be blocked or closed. `PUBLISH`
-//   is not replicated in a cluster, and `ROLE` does not show `fsync`.
+// - `WAIT` counts only the writes of its connection, and a client cannot tell its callers apart. So it runs only in a
+//   pipeline or a session, on connections that nobody else uses.
 // - Unread messages are limited by size; reading never pauses. Subscribers share a connection, so one that stops would
 //   stop all.
 // - The provider's answer is reused until it expires or is refused; the handshake is then repeated on the same socket.
@@ -115,7 +112,6 @@ mod sessions;
 mod settings;
 mod subscriptions;
 mod timeouts;
-mod waits;
 
 pub use connections::addresses::Attempts;
 pub use connections::endpoint::ConnectOptions;

@@ -277,7 +277,7 @@ impl Subscriptions {
                 {
                     cx.outbox.emit(|| Event {
                         channel: Some(String::from_utf8_lossy(&subscription.1).into_owned()),
-                        ..Event::new(EventKind::Resubscribe, Level::Info, Some(&connection.address), None)
+                        ..Event::new(EventKind::Resubscribe, Level::Warning, Some(&connection.address), None)
                     });
                 }
                 connection.subscribed.insert(subscription);

@@ -71,14 +71,14 @@ pub use merge::{Merged, NoPlurality};
 #[cfg(feature = "cluster")]
 pub use moved::Moved;
 pub use redirect::Redirect;
+#[cfg(feature = "client")]
+pub(crate) use routing::IDS_PER_COMMAND;
 #[cfg(feature = "cluster")]
 pub use routing::{
     Asked, Decision, Expected, MergeError, Owner, Part, PartFailure, Plan, PlanError, ReadPolicy, ReadRouter,
     RouteError, Router, RouterConfig, RouterOutput, Scope, ShardSubscriptions, SlotServing, SubscriptionOutput, decide,
     merge, plan,
 };
-#[cfg(feature = "client")]
-pub(crate) use routing::{IDS_PER_COMMAND, scan_cursor, scan_restart_cursor};
 pub use slots::{
     SLOTS, SlotGroups, SlotGroupsIter, SlotsError, Tag, UnknownSlot, group_by_slot, hash_tag, key_slot, key_slots,
     key_slots_into, tag_for_slot,

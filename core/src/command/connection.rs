@@ -51,6 +51,9 @@ static CHANGES: &[(&str, Instead)] = &[
     ("discard", Instead::Transaction),
     ("exec", Instead::Transaction),
     ("hello", Instead::Opening),
+    ("himport|discard", Instead::Opening),
+    ("himport|discardall", Instead::Opening),
+    ("himport|prepare", Instead::Opening),
     ("monitor", Instead::OwnConnection),
     ("multi", Instead::Transaction),
     ("psubscribe", Instead::OwnConnection),
@@ -81,7 +84,7 @@ pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, In
         return None;
     }
     let mut folded = Folded::new(name, None)?;
-    if let (b"client" | b"script" | b"cluster", Some(sub)) = (folded.as_bytes(), sub) {
+    if let (b"client" | b"script" | b"cluster" | b"himport", Some(sub)) = (folded.as_bytes(), sub) {
         folded = Folded::new(name, Some(sub))?;
     }
     let index = CHANGES.binary_search_by(|(known, _)| known.as_bytes().cmp(folded.as_bytes()));
@@ -126,16 +129,15 @@ pub(crate) fn waits_of<A: AsRef<[u8]>>(argv: &[A]) -> Waits {
         return Waits::No;
     };
     let is = |names: &[&str]| names.iter().any(|known| name.eq_ignore_ascii_case(known.as_bytes()));
-    let last = argv.last().map(AsRef::as_ref).unwrap_or_default();
+    let at = |index: usize| argv.get(index).map(AsRef::as_ref).unwrap_or_default();
+    let last = at(argv.len() - 1);
+    let seconds = |timeout| Waits::OwnConnection(parse_timeout(timeout, 1000.0));
     // Fast path: the first letter rules out most commands.
     match name.first().map(u8::to_ascii_lowercase) {
-        Some(b'b') if is(&["blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax"]) => {
-            Waits::OwnConnection(parse_timeout(last, 1000.0))
-        }
-        Some(b'b') if is(&["blmpop", "bzmpop"]) => Waits::OwnConnection(parse_timeout(
-            argv.get(1).map(AsRef::as_ref).unwrap_or_default(),
-            1000.0,
-        )),
+        Some(b'b') if is(&["blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax"]) => seconds(last),
+        Some(b'b') if is(&["blmpop", "bzmpop"]) => seconds(at(1)),
+        Some(b'b') if is(&["bzmove"]) => seconds(at(4)),
+        Some(b'b') if is(&["blmovem"]) => seconds(at(5)),
         Some(b'w') if is(&["wait", "waitaof"]) => Waits::SameConnection(parse_timeout(last, 1.0)),
         Some(b'x') if is(&["xread", "xreadgroup"]) => {
             block_of(argv).map_or(Waits::No, |block| Waits::OwnConnection(parse_timeout(block, 1.0)))

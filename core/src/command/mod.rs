@@ -4,6 +4,7 @@
 pub(crate) mod by_name;
 mod connection;
 mod keys;
+mod learned;
 #[cfg(feature = "client")]
 mod recent;
 mod table;
@@ -15,9 +16,10 @@ pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(crate) use keys::known_keys;
 pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
+pub(crate) use learned::{Learned, LearnedCommands, query_name};
 pub(crate) use traits::{Binding, CommandTraits};
 #[cfg(feature = "client")]
-pub(crate) use {recent::CommandCache, traits::ChangeProof, traits::is_node_local, traits::spans_shards};
+pub(crate) use {recent::CommandCache, traits::is_node_local, traits::needs_all_shards, traits::spans_shards};
 
 /// A command's metadata, as reported by `COMMAND`. [`CommandInfo::find`] looks it up in a built-in table, without a
 /// server.
@@ -265,7 +267,7 @@ impl Folded {
 }
 
 impl CommandInfo {
-    /// All commands and subcommands of Redis 8.8 and Valkey 9.1, sorted by name.
+    /// All commands and subcommands of Redis 8.12 and Valkey 9.2, sorted by name.
     pub const ALL: &'static [Self] = table::COMMANDS;
 
     /// The fallback for a command that is not in the table. It is assumed to write.
@@ -336,11 +338,14 @@ impl CommandInfo {
 
     /// Returns whether the command's arity allows this number of arguments, including the command name.
     pub const fn takes(&self, arguments: usize) -> bool {
-        let arity = self.arity.unsigned_abs() as usize;
-        match self.arity >= 0 {
-            true => arguments == arity,
-            false => arguments >= arity,
-        }
+        fits(self.arity as i32, arguments)
+    }
+}
+
+const fn fits(arity: i32, arguments: usize) -> bool {
+    match arity >= 0 {
+        true => arguments == arity as usize,
+        false => arguments >= arity.unsigned_abs() as usize,
     }
 }
 

@@ -1,7 +1,7 @@
 //! A cache of command lookups. Most traffic uses a few commands, and a lookup takes as long as the rest of a send.
 
 use super::connection::{Waits, instead_of, waits_of};
-use super::{CommandFlag, CommandInfo, CommandTraits};
+use super::{CommandFlag, CommandInfo, CommandTraits, LearnedCommands, fits};
 
 const CAPACITY: usize = 16;
 
@@ -13,8 +13,17 @@ pub(crate) struct CommandCache {
 }
 
 impl CommandCache {
+    /// Returns whether the table has a command, with this number of arguments.
+    #[inline]
+    pub(crate) fn is_listed<A: AsRef<[u8]>>(&self, argv: &[A]) -> bool {
+        match argv.first().and_then(|name| packed(name.as_ref())) {
+            Some((key, index)) if self.entries[index].0 == key => fits(self.entries[index].1.arity.into(), argv.len()),
+            _ => CommandInfo::find(argv).is_some_and(|info| info.takes(argv.len())),
+        }
+    }
+
     /// Returns the properties of a command. Returning them by value would take longer than the lookup.
-    pub(crate) fn traits(&mut self, argv: &[&[u8]]) -> &CommandTraits {
+    pub(crate) fn traits(&mut self, argv: &[&[u8]], learned: &LearnedCommands) -> &CommandTraits {
         let name = argv.first().copied().unwrap_or_default();
         let traits = match packed(name) {
             Some((key, index)) if self.entries[index].0 == key => return &self.entries[index].1,
@@ -24,7 +33,7 @@ impl CommandCache {
             }
             _ => &mut self.uncached,
         };
-        *traits = CommandTraits::of(argv);
+        *traits = learned.traits(argv);
         traits
     }
 }
@@ -62,8 +71,16 @@ mod tests {
                 for more in [&[][..], &["a", "BLOCK", "5"]] {
                     words.extend(more);
                     let argv: Vec<&[u8]> = words.iter().map(|word| word.as_bytes()).collect();
-                    assert_eq!(*recent.traits(&argv), CommandTraits::of(&argv), "{words:?}");
-                    assert_eq!(*recent.traits(&argv), CommandTraits::of(&argv), "{words:?}");
+                    assert_eq!(
+                        *recent.traits(&argv, &LearnedCommands::default()),
+                        CommandTraits::of(&argv),
+                        "{words:?}"
+                    );
+                    assert_eq!(
+                        *recent.traits(&argv, &LearnedCommands::default()),
+                        CommandTraits::of(&argv),
+                        "{words:?}"
+                    );
                 }
             }
         }

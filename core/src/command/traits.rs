@@ -25,34 +25,12 @@ impl Binding {
     }
 }
 
-/// The replies that prove that a write has changed data, and so was replicated.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum ChangeProof {
-    #[default]
-    None,
-    /// `OK`, or a number above 0.
-    Confirmation,
-    /// Any reply but null or an error.
-    AnyValue,
-}
-
-impl ChangeProof {
-    fn of(name: CommandName) -> Self {
-        match name {
-            "decr" | "decrby" | "getset" | "hincrby" | "hincrbyfloat" | "hset" | "incr" | "incrby" | "incrbyfloat"
-            | "xadd" => Self::AnyValue,
-            "del" | "expire" | "hdel" | "hmset" | "lpush" | "lrem" | "mset" | "pexpire" | "psetex" | "rpush"
-            | "sadd" | "set" | "setex" | "setnx" | "srem" | "unlink" | "xack" | "zadd" | "zrem" => Self::Confirmation,
-            _ => Self::None,
-        }
-    }
-}
-
 /// The properties of a command that a client needs before sending it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CommandTraits {
     /// The name in the command table, or empty if the command is unknown.
     pub(crate) name: CommandName,
+    pub(crate) arity: i8,
     /// The command's name and the alternative to it, if it would change the connection's state.
     pub(crate) instead: Option<(&'static str, Instead)>,
     pub(crate) waits: Waits,
@@ -65,7 +43,8 @@ pub(crate) struct CommandTraits {
     pub(crate) may_write: bool,
     /// Whether a script or a module chooses its errors, possibly after a write.
     pub(crate) has_user_errors: bool,
-    pub(crate) change_proof: ChangeProof,
+    /// Whether it publishes a message, which a replica accepts and keeps to itself.
+    pub(crate) is_publish: bool,
 }
 
 impl CommandTraits {
@@ -94,6 +73,7 @@ impl CommandTraits {
         let is_query = matches!(name, "ping" | "echo" | "time" | "info" | "script|exists");
         Self {
             name,
+            arity: info.arity,
             instead: instead_of(argv),
             waits,
             binding,
@@ -101,7 +81,7 @@ impl CommandTraits {
             is_idempotent: (is_readonly || is_query) && binding.survives_loss(),
             may_write: info.is(CommandFlag::Write) || name == "exec" || (has_user_errors && !is_readonly),
             has_user_errors,
-            change_proof: ChangeProof::of(name),
+            is_publish: matches!(name, "publish" | "spublish"),
         }
     }
 }
@@ -118,6 +98,12 @@ pub(crate) fn spans_shards(name: CommandName) -> bool {
                 "delete" | "exists" | "flush" | "load" | "restore"
             )
     )
+}
+
+/// Returns whether a command's result would be incomplete if it reached only one shard.
+#[cfg(feature = "client")]
+pub(crate) fn needs_all_shards(name: CommandName) -> bool {
+    spans_shards(name) || name == "scan"
 }
 
 /// Returns whether a channel, or one that a pattern may match, has keyspace events. Each node publishes only its own.

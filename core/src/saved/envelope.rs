@@ -11,12 +11,13 @@ use crate::hash::StateHasher;
 
 /// The prefix of each format version, starting at 1. A version identifies the layout of the fields: see
 /// [`Added`](crate::added::Added).
-const VERSIONS: [&str; 5] = [
+const VERSIONS: [&str; 6] = [
     "quorate 0.1.0",
     "quorate-state 2",
     "quorate-state 3",
     "quorate-state 4",
     "quorate-state 5",
+    "quorate-state 6",
 ];
 
 /// Returns the oldest version from 3 on that holds the machine's fields, and those fields.

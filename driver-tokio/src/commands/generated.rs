@@ -914,6 +914,11 @@ impl Redis {
         Command::new(self).with(0, arguments::one("GEOSEARCH")).with(1, arguments::one(key)).with(2, arguments::origin(center)).with(3, arguments::radius(within))
     }
 
+    /// Loads a library of functions, on all primaries of a cluster, and returns its name.
+    pub fn function_load<T: FromReply>(&self, code: impl Argument) -> Command<'_, T, options::FunctionLoad> {
+        Command::new(self).with(0, arguments::one("FUNCTION")).with(1, arguments::one("LOAD")).with(3, arguments::one(code))
+    }
+
     /// Loads a script, on all nodes of a cluster, and returns its hash.
     pub fn script_load(&self, script: impl Argument) -> Command<'_, String> {
         Command::new(self).with(0, arguments::one("SCRIPT")).with(1, arguments::one("LOAD")).with(2, arguments::one(script))
@@ -1371,6 +1376,12 @@ impl<T> Command<'_, T, options::GeoSearch> {
     pub fn count(self, count: i64) -> Self { self.with(5, [arguments::one("COUNT"), arguments::one(count)].concat()) }
 }
 
+/// The options of [`function_load`](crate::Redis::function_load).
+impl<T> Command<'_, T, options::FunctionLoad> {
+    /// Adds `REPLACE`.
+    pub fn replace(self) -> Self { self.with(2, arguments::one("REPLACE")) }
+}
+
 /// The options of [`flushall`](crate::Redis::flushall).
 impl<T> Command<'_, T, options::FlushAll> {
     /// Adds `ASYNC`.
@@ -1541,6 +1552,9 @@ pub mod options {
     /// The options of [`geosearch`](crate::Redis::geosearch).
     #[derive(Debug)]
     pub enum GeoSearch {}
+    /// The options of [`function_load`](crate::Redis::function_load).
+    #[derive(Debug)]
+    pub enum FunctionLoad {}
     /// The options of [`flushall`](crate::Redis::flushall).
     #[derive(Debug)]
     pub enum FlushAll {}

@@ -23,6 +23,8 @@ pub(crate) struct FakeSentinel {
     pub(crate) others_down: bool,
     /// It is older than Redis 5.
     pub(crate) is_old: bool,
+    /// `None` if the user may not read it.
+    pub(crate) epoch: Option<u64>,
 }
 
 pub(crate) struct FakeNode {
@@ -84,6 +86,7 @@ impl Net {
             error: None,
             others_down: false,
             is_old: false,
+            epoch: Some(0),
         };
         let mut net = Self {
             discovery: Discovery::new(config).expect("a config"),
@@ -329,6 +332,10 @@ impl Net {
                 };
                 array(others.map(|other| instance(&other, flags, None)).collect())
             }
+            ("MASTER", _) => match asked.epoch {
+                Some(epoch) => array(vec![bulk("config-epoch"), bulk(&epoch.to_string())]),
+                None => Value::SimpleError("NOPERM this user has no permissions".into()),
+            },
             ("REPLICAS", _) if asked.is_old => Value::SimpleError("ERR Unknown sentinel subcommand 'REPLICAS'".into()),
             ("REPLICAS" | "SLAVES", Some(primary)) => {
                 let replicas = self.nodes.iter().filter(|node| node.address != *primary);

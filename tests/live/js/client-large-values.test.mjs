@@ -136,13 +136,14 @@ describe("large values on a real server", { skip, timeout: 120_000 }, () => {
 
   test("may be several in a command, or be in one that takes no references", async (t) => {
     const redis = open(t, server.url);
-    const [first, second] = [ascii(), `${ascii()}\ud800`];
+    const [first, second] = [ascii(), `${ascii()}é`];
     await redis.call("HSET", "hash", "a", first, "b", 2, "c", second);
     await redis.call("MSET", "one", first, "two", second);
     const { a, b, c } = await redis.hGetAll("hash");
     assert.equal(b, "2");
     for (const reply of [a, await redis.get("one")]) assertSame(reply, first);
-    for (const reply of [c, await redis.get("two")]) assertSame(reply, second.toWellFormed());
+    for (const reply of [c, await redis.get("two")]) assertSame(reply, second);
+    await assert.rejects(redis.set("one", `${first}\ud800`), /surrogate/);
   });
 
   test("count towards max_waiting_mb", async (t) => {

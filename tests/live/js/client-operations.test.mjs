@@ -5,7 +5,6 @@ import diagnostics from "node:diagnostics_channel";
 import { getEventListeners, once } from "node:events";
 import net from "node:net";
 import { join } from "node:path";
-import process from "node:process";
 import { after, before, describe, test } from "node:test";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { Client } from "quorate/client";
@@ -45,11 +44,7 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
   describe("events", () => {
     test("a burst is kept, and a loss is bounded and reported", async (t) => {
       const redis = open(t, server.url);
-      const [events, messages, warning] = [
-        eventsOf(redis, { level: "warning" }),
-        await redis.subscribe("burst"),
-        once(process, "warning"),
-      ];
+      const [events, messages] = [eventsOf(redis, { level: "warning" }), await redis.subscribe("burst")];
       const publish = async (count, size) => {
         await server.call(
           "EVAL",
@@ -63,7 +58,8 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       assert.equal(messages.missed, 0);
       for (let round = 0; round < 13; round += 1) await publish(10, 2 ** 20);
       assert.equal(messages.missed, 30_002);
-      assert.match((await warning)[0].message, /too far behind/);
+      await assert.rejects(messages.next(), { code: "full" });
+      assert.equal((await messages.next()).value.payload.length, 2 ** 20);
       await until("all are reported", () => events.reduce((sum, { count }) => sum + count, 0) === 30_002);
     });
 

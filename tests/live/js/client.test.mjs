@@ -32,7 +32,7 @@ describe("a server", { skip }, () => {
     assert.equal(await redis.get(KEY), "café");
     assert.match(await redis.call("CLIENT", "INFO"), / db=4 /);
     assert.equal(await redis.delete(KEY, `${KEY}:none`), 1);
-    const [one, wrong, two] = await redis.pipeline([["INCR", KEY], ["LPUSH", KEY, 1], ["INCR", KEY]]);
+    const [one, wrong, two] = await redis.pipeline([["INCR", KEY], ["LPUSH", KEY, 1], ["INCR", KEY]], { throwOnError: false });
     assert.deepEqual([one, wrong instanceof ReplyError, two], [1, true, 2]);
     assert.deepEqual(await redis.transaction([["INCR", KEY], ["GET", KEY]]), [3, "3"]);
     await assert.rejects(redis.call("LPUSH", KEY, 1), { code: "WRONGTYPE" });
@@ -202,7 +202,7 @@ test("a cluster is gone on with when a primary stands still", { skip }, async ()
   const redis = connect(`redis-cluster://${host}:${port}`);
   try {
     const keys = [100, 6_000, 12_000].map((slot) => `{${tagForSlot(slot)}}n`);
-    await redis.call("MSET", ...keys.flatMap((key) => [key, 0]));
+    await redis.mSetNonAtomic(Object.fromEntries(keys.map((key) => [key, 0])));
     assert.deepEqual(await redis.call("MGET", ...keys), ["0", "0", "0"]);
     const counters = keys.map((key) => new Counter(redis, key));
     await Promise.all(counters.map((counter) => counter.goOn()));

@@ -300,6 +300,12 @@ r.geoSearch("map", { longitude: 15, latitude: 37 }, { width: 900, height: 900, u
 r.eval("return {KEYS[1], ARGV[1], 3}", { keys: ["a"], arguments: ["b"] });
 r.scriptLoad("return 1");
 r.evalSha("e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
+r.functionLoad(
+  "#!lua name=l\nredis.register_function{function_name='f',callback=function(k,a) return a end,flags={'no-writes'}}",
+  { REPLACE: true },
+);
+r.fCall("f", { keys: ["a"], arguments: ["b"] });
+r.fCallRo("f", { keys: ["a"], arguments: ["b"] });
 r.flushAll();
 r.flushDb("ASYNC");
 r.info("cluster");

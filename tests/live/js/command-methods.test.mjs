@@ -181,7 +181,12 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
   function run(t, protocol, shape, form) {
     const { url, admin } = servers[protocol];
     const redis = open(t, url, shape);
-    return outcomes(admin, (method, parameters) => form(redis, (target) => target[method](...parameters)));
+    return outcomes(admin, (method, parameters) =>
+      form(redis, (target) => target[method](...parameters)).catch((error) => {
+        assert.match(error.message, /does not wait inside a transaction/);
+        return redis[method](...parameters);
+      }),
+    );
   }
 
   async function fresh(t, protocol, shape) {
@@ -289,13 +294,22 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
     });
   });
 
+  test("connect gives the client of createClient, and a handle shares its state", async (t) => {
+    const redis = await fresh(t, 3);
+    const [handle, duplicate] = [redis.withAbortSignal(new AbortController().signal), redis.duplicate()];
+    t.after(() => duplicate.close());
+    await redis.connect();
+    assert.deepEqual([handle.constructor, handle.isReady], [redis.constructor, true]);
+    assert.equal(await duplicate.sendCommand(["GET", "number"]), "10");
+    await assert.rejects(redis.pipeline([["INCR", "hash"]]), /WRONGTYPE/);
+    await assert.rejects(redis.incrBy("number", 2 ** 53), /bigint/);
+  });
+
   test("a concurrent call does not join a session's transaction", async (t) => {
     const redis = await fresh(t, 3);
     await redis.session(async (own) => {
       const results = own.multi().incr("number").exec();
-      await assert.rejects(own.call("INCRBY", "number", 50), /transaction is running/);
-      assert.deepEqual(await results, [11]);
-      assert.equal(await own.incr("number"), 12);
+      assert.deepEqual([await own.call("INCRBY", "number", 50), await results], [61, [11]]);
     });
   });
 
@@ -309,8 +323,7 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
       await assert.rejects(own.multi().incr("number").exec(), { code: "timed_out" });
       await admin.call("PING");
       await assert.rejects(own.call("INCR", "number"), { code: "session_lost" });
-      await own.call("DISCARD");
-      assert.equal(await own.incr("number"), 11);
+      assert.equal(await admin.get("number"), "10");
     });
   });
 

@@ -171,7 +171,6 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
         () => redis.transaction([["DEL", "lock"]], { watch: "lock" }),
         () => redis.session((own) => own.call("DEL", "lock"), { retries: 3 }),
         () => redis.subscribe("one", "two"),
-        () => redis.subscribe("one", callback),
         () => redis.subscribe("one", {}, callback),
         () => redis.subscribe("one", { pattern: ["t*"] }),
         () => redis.subscribe("one", { patterns: "t*" }),
@@ -431,11 +430,11 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
       assert.equal(await reply, 1);
     });
 
-    test("are rejected as not sent by close", async (t) => {
+    test("are rejected as not sent by destroy", async (t) => {
       const redis = await openBusy(t);
       const [reply] = inCallbacks(
         () => redis.call("INCR", "before-close"),
-        () => redis.close(),
+        () => redis.destroy(),
       );
       await assert.rejects(reply, { code: "closed", mayBeDone: false });
       assert.equal(await admin.get("before-close"), null);

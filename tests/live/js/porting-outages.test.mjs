@@ -122,32 +122,44 @@ describe("porting through outages", { skip, timeout: 120_000, concurrency: 4 }, 
     for (const url of ["redis://127.0.0.1:1/1", "redis://127.0.0.1:1/"]) createClient({ url, database: 1 }).destroy();
   });
 
-  test("a pattern that repeats keyPrefix causes one warning", async (t) => {
-    const server = await servers.data();
-    const [, output] = await runProgram(
-      t,
-      `const client = (await import("quorate/node")).createClient({ url: "${server.url}", keyPrefix: "app:" });
-       await client.keys("user:*");
-       console.error("next");
-       for await (const page of client.scanIterator({ MATCH: "app:user:*" })) await client.keys("app:*");
-       await client.close();`,
-    );
-    assert.match(output, /^next\n/);
-    assert.equal(output.match(/begins with keyPrefix/g).length, 1);
+  test("a pattern that repeats keyPrefix is refused, also in a batch", async (t) => {
+    const client = createClient({ url: (await servers.data()).url, keyPrefix: "app:" });
+    t.after(() => client.destroy());
+    for (const call of [
+      () => client.keys("app:*"),
+      () => client.scanIterator({ MATCH: "app:user:*" }).next(),
+      () => client.multi().keys("app:*").exec(),
+      () => client.pipeline().keys("app:*").exec(),
+    ]) {
+      await assert.rejects(call, /leave it out of "app:/);
+    }
   });
 
-  for (const batch of ["multi", "pipeline"]) {
-    test(`a pattern that repeats keyPrefix causes the warning in a ${batch} too`, async (t) => {
-      const server = await servers.data();
-      const [, output] = await runProgram(
-        t,
-        `const client = (await import("quorate/node")).createClient({ url: "${server.url}", keyPrefix: "app:" });
-         await client.${batch}().keys("app:*").exec();
-         await client.close();`,
-      );
-      assert.match(output, /begins with keyPrefix/);
-    });
-  }
+  test("a function under WATCH runs until its transaction succeeds", async (t) => {
+    const { url } = await servers.data();
+    const [client, other] = [createClient({ url }), createClient({ url })];
+    t.after(() => [client, other].forEach((one) => one.destroy()));
+    await other.set("stock", 10);
+    const disturbances = [() => other.decr("stock"), () => other.call("CLIENT", "KILL", "TYPE", "normal"), () => {}];
+    const buy = async (session, writes) => {
+      const stock = Number(await session.get("stock"));
+      await disturbances.shift()();
+      await session.ping();
+      writes.set("stock", stock - 1).incr("sold");
+    };
+    assert.deepEqual([await client.transaction(buy, "stock"), await other.get("stock")], [["OK", 1], "8"]);
+    assert.deepEqual(await client.pipeline().incr("sold").wait(0, 1).exec(), [2, 0]);
+  });
+
+  test("closing delivers the accepted writes, and drops a call that blocks for ever", async () => {
+    const client = createClient({ url: (await servers.data()).url });
+    await client.call("CLIENT", "PAUSE", 300, "WRITE");
+    const endless = assert.rejects(client.blPop("absent", 0), { code: "closed" });
+    const writes = Array.from({ length: 100 }, () => client.incr("delivered"));
+    await client.close();
+    assert.equal((await Promise.all(writes)).at(-1), 100);
+    await endless;
+  });
 
   test("a range of no entries is empty", async (t) => {
     const client = open(t, (await servers.data()).url);

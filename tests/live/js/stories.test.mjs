@@ -82,10 +82,10 @@ class Story {
         told = ended(this.sessions[name].call(...asked[0]));
         break;
       case "all":
-        told = ended(redis.pipeline(asked));
+        told = ended(redis.pipeline(asked, { throwOnError: false }));
         break;
       case "once":
-        told = ended(redis.transaction(asked));
+        told = ended(redis.transaction(asked, { throwOnError: false }));
         break;
       default:
         told = ended(redis.call(...said.split(" ").slice(1)));

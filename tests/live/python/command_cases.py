@@ -259,6 +259,11 @@ r.geosearch("map", longitude=15, latitude=37, width=900, height=900, withcoord=T
 r.eval("return {KEYS[1], ARGV[1], 3}", 1, "a", "b")
 r.script_load("return 1")
 r.evalsha("e0e1f9fabfc9d4800c877a703b823ac0578ff8db", 0)
+r.function_load(
+    "#!lua name=l\nredis.register_function{function_name='f',callback=function(k,a) return a end,flags={'no-writes'}}", True
+)
+r.fcall("f", 1, "a", "b")
+r.fcall_ro("f", 1, "a", "b")
 r.flushall()
 r.flushdb(asynchronous=True)
 r.info("cluster")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 import subprocess
 from collections.abc import Awaitable, Callable, Iterator
 from pathlib import Path
@@ -43,15 +44,17 @@ def test_basic_commands_pipelines_and_transactions(url: str) -> None:
         assert "name=quorate-live" in await redis.call("CLIENT", "INFO")
         assert await redis.delete(KEY, KEY + ":none") == 1
         assert await redis.get(KEY) is None
-        number, error = await redis.transaction([["INCR", KEY], ["LPUSH", KEY, 1]])
+        number, error = await redis.transaction([["INCR", KEY], ["LPUSH", KEY, 1]], raise_on_error=False)
         assert number == 1
         assert error.code == "WRONGTYPE"
-        one, wrong, two = await redis.pipeline([["INCR", KEY], ["LPUSH", KEY, 1], ["INCR", KEY]])
+        one, wrong, two = await redis.pipeline(
+            [["INCR", KEY], ["LPUSH", KEY, 1], ["INCR", KEY]], transaction=False, raise_on_error=False
+        )
         assert (one, type(wrong), two) == (2, ReplyError, 3)
         with pytest.raises(ReplyError, match="WRONGTYPE"):
             await redis.call("LPUSH", KEY, 1)
         with pytest.raises(ClientError, match="SELECT"):
-            await redis.pipeline([["INCR", KEY], ["SELECT", 1]])
+            await redis.pipeline([["INCR", KEY], ["SELECT", 1]], transaction=False)
         assert await redis.get(KEY) == "3", "of a pipeline that is refused nothing is done"
 
     run(url, program)
@@ -146,14 +149,14 @@ def test_select_a_bad_database_and_a_bad_url_raise_client_errors(url: str) -> No
 
     run(url, program)
     with pytest.raises(ClientError) as caught:
-        run(url + "&db=9999", lambda redis: redis.delete(KEY))
+        run(re.sub(r"/\d*\?", "?", url) + "&db=9999", lambda redis: redis.delete(KEY))
     assert caught.value.code == "refused"
     with pytest.raises(ClientError) as caught:
         aio.connect("http://localhost")
     assert caught.value.code == "invalid_url"
 
 
-def test_close_fails_a_pending_call_and_leaks_no_connection_or_task(url: str) -> None:
+def test_destroy_fails_a_pending_call_and_leaks_no_connection_or_task(url: str) -> None:
     async def main() -> None:
         faults: list[object] = []
         asyncio.get_running_loop().set_exception_handler(lambda _, context: faults.append(context))
@@ -164,7 +167,7 @@ def test_close_fails_a_pending_call_and_leaks_no_connection_or_task(url: str) ->
             asked = asyncio.ensure_future(redis.get(KEY))
             await asyncio.sleep(0)
             driver = redis._driver
-            await redis.aclose()
+            await redis.destroy()
             with pytest.raises(ClientError) as caught:
                 await asked
             assert caught.value.code == "closed"

@@ -77,7 +77,7 @@ def test_cancel_at_each_turn_of_the_loop(run, server, options):
         async with aio.connect(server.url + options) as redis:
             await redis.call("MSET", "a", "a", "b", "b")
             for turns in list(range(8)) * 3:
-                calls = [redis.get("a"), redis.get("a"), redis.pipeline([["GET", "a"], ["GET", "a"]])]
+                calls = [redis.get("a"), redis.get("a"), redis.pipeline([["GET", "a"], ["GET", "a"]], transaction=False)]
                 tasks = [asyncio.create_task(call) for call in calls]
                 for _ in range(turns):
                     await asyncio.sleep(0)

@@ -19,7 +19,7 @@ SLOTS = [100, 6_000, 12_000]
 async def everything(redis: aio.Redis) -> None:
     """What a program does, whoever answers it."""
     keys = [f"{{{tag_for_slot(slot)}}}all" for slot in SLOTS]
-    await redis.call("MSET", *(word for key in keys for word in (key, key)))
+    await redis.mset_nonatomic({key: key for key in keys})
     assert await redis.call("MGET", *keys) == keys
     assert await redis.delete(*keys) == len(keys)
     assert await redis.transaction([["INCR", keys[0]], ["INCR", keys[0]]]) == [1, 2]
@@ -89,8 +89,7 @@ def test_client_follows_a_sentinel_failover(tmp_path: Path) -> None:
         async def program(redis: aio.Redis) -> None:
             await everything(redis)
             async with redis.subscribe("news") as messages:
-                await redis.set("kept", "before")
-                assert await redis.call("WAIT", 2, 10_000) == 2
+                assert await redis.pipeline([["SET", "kept", "before"], ["WAIT", 2, 10_000]], transaction=False) == ["OK", 2]
                 servers[0].kill()
                 counter = Counter(redis, "counter")
                 await counter.go_on()

@@ -32,7 +32,7 @@ def test_basic_commands_pipelines_and_transactions(redis: blocking.Redis) -> Non
     assert redis.get(KEY) == "caf\u00e9"
     assert "db=3" in redis.call("CLIENT", "INFO")
     assert redis.delete(KEY, KEY + ":none") == 1
-    one, wrong, two = redis.pipeline([["INCR", KEY], ["LPUSH", KEY, 1], ["INCR", KEY]])
+    one, wrong, two = redis.pipeline([["INCR", KEY], ["LPUSH", KEY, 1], ["INCR", KEY]], transaction=False, raise_on_error=False)
     assert (one, type(wrong), two) == (1, ReplyError, 2)
     assert redis.transaction([["INCR", KEY], ["GET", KEY]]) == [3, "3"]
     with pytest.raises(ReplyError, match="WRONGTYPE"):
@@ -47,7 +47,7 @@ def test_basic_commands_pipelines_and_transactions(redis: blocking.Redis) -> Non
         redis.call("SELECT", 1)
     before = redis.get(KEY)
     with pytest.raises(ClientError, match="SELECT"):
-        redis.pipeline([["INCR", KEY], ["SELECT", 1]])
+        redis.pipeline([["INCR", KEY], ["SELECT", 1]], transaction=False)
     assert redis.get(KEY) == before, "of a pipeline that is refused nothing is done"
 
 
@@ -159,14 +159,13 @@ def test_client_survives_sentinel_and_cluster_failovers(tmp_path: Path) -> None:
         sentinels = seats.sentinels(real={"down_after": 2_000}, ours={"down_after": 2_000})
         some = ",".join(f"127.0.0.1:{one.port}" for one in sentinels)
         with blocking.connect(f"redis-sentinel://{some}/0?master={NAME}") as redis:
-            redis.set("k", "before")
-            assert redis.call("WAIT", 2, 10_000) == 2
+            assert redis.pipeline([["SET", "k", "before"], ["WAIT", 2, 10_000]], transaction=False) == ["OK", 2]
             servers[0].kill()
             assert redis.get("k") == "before"
     with cluster(tmp_path / "b", 2_000) as members:
         keys = [f"{{{tag_for_slot(slot)}}}k" for slot in (100, 6_000, 12_000)]
         with blocking.connect(f"redis-cluster://127.0.0.1:{members.members[0].port}") as redis:
-            redis.call("MSET", *(word for key in keys for word in (key, key)))
+            redis.mset_nonatomic({key: key for key in keys})
             assert redis.call("MGET", *keys) == keys
             members.owner(12_000).kill()
             count(redis, keys[2] + ":n", iter([False, True]).__next__)

@@ -101,7 +101,9 @@ def write(redis, token):
 
 
 def write_in_pipeline(redis, token):
-    one, error, echo = redis.pipeline([["HINCRBY", "runs", token, 1], ["GET", "runs"], ["ECHO", token]])
+    one, error, echo = redis.pipeline(
+        [["HINCRBY", "runs", token, 1], ["GET", "runs"], ["ECHO", token]], transaction=False, raise_on_error=False
+    )
     assert (one, type(error), echo) == (1, ReplyError, token)
 
 
@@ -167,7 +169,7 @@ def test_interrupts_do_not_disturb_other_threads(server, redis):
         eventually("the pop waits", lambda: info(server, "blocked_clients") == "1")
         for raised in at_each_bytecode(lambda: write(redis, next(tokens)), raise_time_limit):
             assert type(raised) is TimeLimit
-        redis.pipeline([["RPUSH", "jobs", "job"], ["PUBLISH", "news", "hello"]])
+        redis.pipeline([["RPUSH", "jobs", "job"], ["PUBLISH", "news", "hello"]], transaction=False)
         assert popped() == ["jobs", "job"]
         assert (next(messages).payload, messages.interruptions) == ("hello", 0)
         assert session.call("CLIENT", "ID") == connection
@@ -215,7 +217,7 @@ def test_real_handler_ends_a_blocking_pop(server, redis):
 
 def test_interrupted_pipeline_cancels_all_its_commands(server, redis):
     with signal_when_blocked(server, raise_time_limit), pytest.raises(TimeLimit):
-        redis.pipeline([["BLPOP", "jobs", 0], ["BLPOP", "jobs", 0], ["INCR", "after"]])
+        redis.pipeline([["BLPOP", "jobs", 0], ["BLPOP", "jobs", 0], ["INCR", "after"]], transaction=False)
     eventually("no pop waits", lambda: info(server, "blocked_clients") == "0", 20)
     assert redis.call("RPUSH", "jobs", "job") == 1
     assert (redis.call("LLEN", "jobs"), redis.get("after")) == (1, None)
@@ -384,7 +386,7 @@ pop = gevent.spawn(redis.call, "BLPOP", "jobs", 0)
 print(all(one.get() for one in [gevent.spawn(echo, name) for name in range(20)]))
 with redis.subscribe("news") as messages:
     reader = gevent.spawn(next, messages)
-    redis.pipeline([["RPUSH", "jobs", "job"], ["PUBLISH", "news", "hello"]])
+    redis.pipeline([["RPUSH", "jobs", "job"], ["PUBLISH", "news", "hello"]], transaction=False)
     print(pop.get()[1], reader.get().payload)
 redis.set("large", "x" * 10_000_000)
 print(len(redis.get("large")))
@@ -414,7 +416,7 @@ class Lease:
 lease = Lease()
 lease.redis = redis = blocking.connect(sys.argv[1])
 redis.call("PING")
-atexit.register(redis.pipeline, [["BLPOP", "never", 0.02], ["INCR", "exits"]])
+atexit.register(redis.pipeline, [["BLPOP", "never", 0.02], ["INCR", "exits"]], transaction=False)
 """
     run_program(source, server.url)
     assert server.call("GET", "exits") == b"2"

@@ -16,7 +16,7 @@ def test_keys_that_move_to_a_scanned_node_are_returned(tmp_path, stays_open):
         source, target = group.owner(LAST), group.owner(FIRST)
         with blocking.connect(f"redis-cluster://127.0.0.1:{target.port}") as redis:
             keys = {f"{{{tag_for_slot(slot)}}}{number}" for slot in (FIRST, 8_000, LAST) for number in range(20)}
-            redis.pipeline([["SET", key, "x"] for key in keys])
+            redis.pipeline([["SET", key, "x"] for key in keys], transaction=False)
             cursor, found = redis.call("SCAN", 0, "COUNT", 1_000)
             assert len(found) == 20
 

@@ -67,7 +67,7 @@ def test_countkeysinslot_and_shardnumsub_go_to_the_slot_owner(group):
 def test_keyspace_events_arrive_once_from_each_primary_including_a_new_one(group):
     def hear(count):
         keys = [f"{{{tag}}}{count}" for tag in "abcd"]
-        redis.pipeline([*(["SET", key, 1] for key in keys), ["PUBLISH", "news", "once"]])
+        redis.pipeline([*(["SET", key, 1] for key in keys), ["PUBLISH", "news", "once"]], transaction=False)
         assert sorted(messages.get(timeout=5).payload for _ in range(9)) == ["once", *sorted(keys * 2)]
 
     for member in group.members:
@@ -83,7 +83,6 @@ def test_keyspace_events_arrive_once_from_each_primary_including_a_new_one(group
             source.tell("CLUSTER", "SETSLOT", 7_365, "MIGRATING", new.id)
             eventually("the new primary has a subscriber", lambda: new.tell("PUBSUB", "NUMPAT"))
             hear(2)
-            assert redis.call("WAIT", 0, 0) == 0
             run(new.address, MoveSlots([7_365], new.id))
             hear(3)
             assert (messages.interruptions, messages.get(timeout=0.1)) == (1, None)

@@ -74,7 +74,7 @@ def test_an_invalid_drain_closes_nothing_and_an_idle_client_closes_at_once(conne
 def test_a_cancelled_drain_closes(server):
     async def main():
         redis = aio.connect(server.url)
-        popped = asyncio.ensure_future(redis.call("BLPOP", "empty", 0))
+        popped = asyncio.ensure_future(redis.call("BLPOP", "empty", 30))
         with pytest.raises(TimeoutError):
             await asyncio.wait_for(redis.aclose(drain=math.inf), 0.05)
         with pytest.raises(ClientError, match="was closed"):

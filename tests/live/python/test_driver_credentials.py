@@ -160,6 +160,7 @@ def test_closing_cancels_an_async_provider(server):
         async with aio.connect(server.url, credentials=provide) as redis:
             call = asyncio.ensure_future(redis.call("PING"))
             await is_asked.wait()
+            await redis.destroy()
         assert is_cancelled.is_set()
         with pytest.raises(ClientError, match="was closed"):
             await call

@@ -101,7 +101,7 @@ def test_cluster_behind_an_address_map(connect, hidden_ports, form):
         redis = connect(f"{url}?address_map=" + ",".join(f"127.0.0.1:{a}=127.0.0.1:{b}" for a, b in hidden_ports.items()))
     else:
         redis = connect(url, address_map=lambda address: (address[0], hidden_ports[address[1]]))
-    redis.call("MSET", *(word for key in KEYS for word in (key, key)))
+    redis.mset_nonatomic({key: key for key in KEYS})
     assert redis.call("MGET", *KEYS) == KEYS
     real_ports = {f"127.0.0.1:{announced}": {"port": str(real)} for announced, real in hidden_ports.items()}
     assert redis.call_on_each("all", "CONFIG", "GET", "port") == real_ports

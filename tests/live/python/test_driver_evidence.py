@@ -6,7 +6,6 @@ The deadlines are longer than the time after which a test counts as hung.
 import asyncio
 import contextlib
 import re
-import signal
 import socket
 import time
 
@@ -40,10 +39,10 @@ def count(server, command, kind="calls"):
     return int(dict(field.split("=") for field in fields)[kind])
 
 
-@pytest.mark.parametrize("command", [["INCR", "n"], ["BLPOP", "jobs", 0], ["WAIT", 0, 0]])
+@pytest.mark.parametrize("command", [["INCR", "n"], ["BLPOP", "jobs", 0]])
 def test_a_call_on_a_half_open_connection_ends_once_the_server_knows_nothing_of_it(relay, command):
     with blocking.connect(f"{relay.url}?{PATIENT}") as redis:
-        redis.pipeline([["RPUSH", "jobs", 1], ["GET", "n"]])
+        redis.pipeline([["RPUSH", "jobs", 1], ["GET", "n"]], transaction=False)
         redis.call(*command)
         relay.forget()
         with pytest.raises(ClientError) as raised:
@@ -74,16 +73,6 @@ def test_a_subscription_moves_with_the_writes_when_its_server_is_demoted(server,
         redis.incr("n")
         eventually("it is heard", lambda: redis.publish("news", "hello"))
         assert (next(messages).payload, messages.interruptions) == ("hello", 1)
-
-
-def test_wait_covers_a_write_that_is_repeated_without_effect_after_a_lost_connection(server, replica):
-    with blocking.connect(f"{server.url}?protocol=2") as redis:
-        commands = [["SADD", "paid", 1], ["WAIT", 1, 50]]
-        replica.process.send_signal(signal.SIGSTOP)
-        assert redis.pipeline(commands) == [1, 0]
-        server.call("CLIENT", "KILL", "TYPE", "normal")
-        redis.ping()
-        assert (redis.pipeline(commands), count(server, "function|restore")) == ([0, 0], 1)
 
 
 def test_commands_that_the_server_holds_outlast_its_answers_on_another_connection(server):
@@ -133,7 +122,7 @@ def test_a_transaction_that_has_published_is_not_repeated(server, replica, relay
         replica.call("REPLICAOF", "NO", "ONE")
         server.call("REPLICAOF", "127.0.0.1", replica.port)
         relay.target = replica.port
-        receivers, error = redis.transaction([["PUBLISH", "news", 1], INCREMENT])
+        receivers, error = redis.transaction([["PUBLISH", "news", 1], INCREMENT], raise_on_error=False)
         assert (receivers, error.code) == (0, "READONLY")
         assert redis.transaction([INCREMENT]) == [1]
 
@@ -160,43 +149,3 @@ def test_a_locks_limit_holds_in_an_outage(connect, server, limit):
     with pytest.raises(ClientError) as raised:
         redis.lock("job", timeout=5).acquire(**limit)
     assert raised.value.code in ("timed_out", "unknown_outcome")
-
-
-@pytest.mark.parametrize("restarts", [False, True])
-def test_wait_forgets_a_closed_connection_only_on_the_same_process(server, replica, restarts):
-    with blocking.connect(server.url) as redis:
-        redis.set("visits", 1)
-        if restarts:
-            server.kill()
-            server.start()
-        else:
-            server.call("CLIENT", "KILL", "TYPE", "normal")
-        redis.ping()
-        redis.set("order", "paid")
-        if restarts:
-            with pytest.raises(ClientError, match="cannot be confirmed"):
-                redis.call("WAIT", 1, 100)
-        else:
-            assert redis.call("WAIT", 1, 0) == 1
-
-
-def test_the_only_connection_with_writes_outlasts_its_idle_time(server, replica):
-    server.call("RPUSH", "jobs", 1)
-    with blocking.connect(f"{server.url}?idle_timeout_ms=20") as redis:
-        redis.blpop("jobs", 1)
-        time.sleep(0.3)
-        assert redis.call("WAIT", 1, 0) == 1
-
-
-@pytest.mark.parametrize(("write", "is_barrier"), [(["SET", "done", 1], True), (["DEL", "absent"], False)])
-def test_a_later_write_that_changes_data_needs_no_other_barrier(server, replica, write, is_barrier):
-    server.call("ACL", "SETUSER", "app", "on", "nopass", "~*", "+@all", "-@scripting")
-    server.call("RPUSH", "jobs", 1)
-    with blocking.connect(f"{server.url}?username=app&protocol=2") as redis:
-        redis.blpop("jobs", 1)
-        redis.call(*write)
-        if is_barrier:
-            assert redis.call("WAIT", 1, 0) == 1
-        else:
-            with pytest.raises(ClientError, match="FUNCTION RESTORE"):
-                redis.call("WAIT", 1, 0)

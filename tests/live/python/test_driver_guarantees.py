@@ -194,7 +194,7 @@ def test_failed_pipeline_cancels_its_remaining_commands(connect, server):
     server.call("SET", "odd", "abc")
     redis = connect(server.url, encoding="utf-16")
     with pytest.raises(UnicodeDecodeError):
-        redis.pipeline([["GET", "odd"], ["BLPOP", "jobs", 0]])
+        redis.pipeline([["GET", "odd"], ["BLPOP", "jobs", 0]], transaction=False)
     assert redis.call("LLEN", "jobs") == 0
     eventually("no pop waits", lambda: info(server, "blocked_clients") == "0", 20)
 

@@ -81,7 +81,11 @@ def test_round_trips(connect, address):
     binary.set("key", BINARY * 4)
     assert binary.get("key") == BINARY * 4
     binary.set("key", BINARY)
-    assert binary.pipeline([["GET", "key"], ["STRLEN", "key"], ["GET", "key"]]) == [BINARY, len(BINARY), BINARY]
+    assert binary.pipeline([["GET", "key"], ["STRLEN", "key"], ["GET", "key"]], transaction=False) == [
+        BINARY,
+        len(BINARY),
+        BINARY,
+    ]
 
 
 def test_concurrent_callers_get_their_own_values(connect, address):

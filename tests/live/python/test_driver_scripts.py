@@ -35,7 +35,7 @@ def test_read_only(connect, server):
 def test_script_runs_on_a_given_batch_session_or_client(connect, server):
     redis = connect(server.url)
     add = redis.register_script(ADD)
-    for batch, expected in [(redis.pipeline(), [1, "1"]), (redis.transaction(), [2, "2"])]:
+    for batch, expected in [(redis.pipeline(transaction=False), [1, "1"]), (redis.transaction(), [2, "2"])]:
         assert unwrapped(add(keys=["n"], args=[1], client=batch)) is unwrapped(batch)
         assert batch.get("n").execute() == expected
     with redis.session() as session:

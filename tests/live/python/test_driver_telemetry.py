@@ -54,8 +54,8 @@ def test_spans(connect, server, sdk):
     script = redis.register_script("return 1")
     redis.set("k", "v")
     redis.call("config", "get", "port")
-    redis.pipeline([["GET", "a"], ["get", "b"]])
-    redis.pipeline([["GET", "a"]])
+    redis.pipeline([["GET", "a"], ["get", "b"]], transaction=False)
+    redis.pipeline([["GET", "a"]], transaction=False)
     redis.transaction([["INCR", "n"], ["GET", "n"], ["GET", "n"]])
     script()
     with redis.session() as session, redis.subscribe("news"):
@@ -166,7 +166,7 @@ def test_a_missing_package_names_the_extra():
 def test_a_batch_with_an_error_reply_is_an_error(connect, server, sdk):
     redis = sdk.instrument(connect(server.url))
     for run in (redis.pipeline, redis.transaction):
-        run([["SET", "text", "a"], ["LPUSH", "text", "b"]])
+        run([["SET", "text", "a"], ["LPUSH", "text", "b"]], raise_on_error=False)
     assert [(span.status.status_code, span.attributes[ERROR_TYPE]) for span in sdk.spans()] == [
         (StatusCode.ERROR, "WRONGTYPE")
     ] * 2
@@ -176,7 +176,7 @@ def test_spans_name_the_master_and_not_its_sentinel(connect, server, start, sdk,
     sentinel = start(Sentinel, tmp_path, free_port(), server.port)
     redis = sdk.instrument(connect(f"redis-sentinel://127.0.0.1:{sentinel.port}?master={NAME}"))
     redis.set("k", "v")
-    redis.call("WAIT", 0, 0)
+    redis.pipeline([["SET", "k", "v"], ["WAIT", 0, 0]], transaction=False)
     assert [span.attributes[key] for span in sdk.spans() for key in (SERVER_PORT, NETWORK_PEER_PORT)] == [server.port] * 4
 
 

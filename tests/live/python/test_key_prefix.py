@@ -33,14 +33,15 @@ def test_commands_see_only_their_own_keys(real_port, tmp_path, scheme):
         ]
         if scheme == "redis-cluster":
             real_port, commands = stack.enter_context(cluster(tmp_path, 30_000, replicas=0)).members[0].port, COMMANDS
+        alone = {"BRPOP", "BZPOPMIN", "BZMPOP", *(["KEYS"] if scheme == "redis-cluster" else [])}
         for protocol in 2, 3:
             url = f"{scheme}://127.0.0.1:{real_port}?protocol={protocol}"
             plain, prefixed = (stack.enter_context(blocking.connect(one)) for one in (url, f"{url}&key_prefix={quote(PREFIX)}"))
             for run in (
                 lambda redis, each: [redis.call(*argv) for argv in each],
-                blocking.Redis.pipeline,
-                blocking.Redis.transaction,
-                in_session,
+                lambda redis, each: redis.pipeline(each, transaction=False),
+                lambda redis, each: redis.transaction(argv for argv in each if argv[0] not in alone),
+                lambda redis, each: in_session(redis, [argv for argv in each if argv[0] not in alone & {"KEYS"}]),
             ):
                 plain.call("FLUSHALL")
                 expected, keys = run(plain, commands), set(plain.scan_iter())

@@ -48,7 +48,12 @@ def test_from_url_refuses_unknown_options_and_prefers_the_url(from_url: Any, ser
         from_url(server.url, retry_on_error=True)
     with pytest.raises(TypeError, match="retry"):
         from_url(server.url, retry=object())
-    redis = from_url(f"{server.url}/3?client_name=url", db=1, client_name="keyword", socket_keepalive=True)
+    for contradiction in {"db": 1}, {"client_name": "keyword"}:
+        with pytest.raises(blocking.ClientError, match="given twice"):
+            from_url(f"{server.url}/3?client_name=url", **contradiction)
+    with pytest.raises(blocking.ClientError, match="retry_on_timeout"):
+        from_url(f"{server.url}?password=secret", retry_on_timeout=True)
+    redis = from_url(f"{server.url}/3?client_name=url&socket_timeout=5", db=3, socket_timeout=5.0, socket_keepalive=True)
     assert {b"db=3", b"name=url"} <= set(redis.call("CLIENT", "INFO").split())
 
 

@@ -125,10 +125,15 @@ def test_ssl_cert_reqs_decides_about_an_unknown_certificate(from_url, server, tm
     subprocess.run(request.split(), check=True, capture_output=True, cwd=tmp_path)
     files, port = ("tls-cert-file", str(tmp_path / "crt"), "tls-key-file", str(tmp_path / "key")), free_port()
     assert server.call("CONFIG", "SET", *files, "tls-auth-clients", "no", "tls-port", port) == b"OK"
-    for values, expected in ([None, "none", ssl.CERT_NONE], True), (["required", ssl.CERT_REQUIRED, "optional"], "no reply"):
+    for values, expected in (["none", ssl.CERT_NONE], True), (["required", ssl.CERT_REQUIRED, "optional"], "no reply"):
         for value in values:
             with from_url(f"rediss://127.0.0.1:{port}", ssl_cert_reqs=value) as client:
                 assert outcome(client.ping) == expected, value
+
+
+def test_a_missing_ssl_cert_reqs_does_not_turn_verification_off():
+    with pytest.raises(blocking.ClientError, match=r"ssl\.CERT_NONE"):
+        blocking.from_url("rediss://127.0.0.1:1", ssl_cert_reqs=None)
 
 
 @both

@@ -43,6 +43,13 @@ fn run(system: System, incident: &str, way: &Way) -> Option<String> {
             Ok(()) => successes.push(rig.now()),
             Err(failure) => {
                 rig.refused_tokens.extend((!failure.may_be_done).then_some(token));
+                // The same two outcomes are possible under every kind of URL.
+                match (failure.code, failure.may_be_done) {
+                    (None, _) | (Some("unknown_outcome"), true) | (Some("session_lost"), false) => {}
+                    // Only a lock's attempt has a deadline that an incident outlasts.
+                    (Some("timed_out"), _) if way.covers.contains(&"submit_attempt") => {}
+                    _ => return Some(format!("it has ended with {}", failure.text)),
+                }
                 if rig.now() < rig.end {
                     last_failure = failure.text;
                 }
@@ -146,6 +153,10 @@ fn every_kind_of_request_has_a_row() {
         ),
         declared(
             include_str!("../../../core/src/client/machine/sessions.rs"),
+            "    pub fn ",
+        ),
+        declared(
+            include_str!("../../../core/src/client/machine/scripts.rs"),
             "    pub fn ",
         ),
         variants(

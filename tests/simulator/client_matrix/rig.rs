@@ -17,6 +17,8 @@ const DEADLINE_MS: u64 = 60_000 + 1_000;
 
 pub(super) struct Failure {
     pub text: String,
+    /// The code of the client's error, if the call got no reply.
+    pub code: Option<&'static str>,
     pub may_be_done: bool,
 }
 
@@ -24,6 +26,7 @@ impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         Self {
             text: error.to_string(),
+            code: Some(error.code()),
             may_be_done: error.may_be_done(),
         }
     }
@@ -33,6 +36,7 @@ impl Failure {
     pub(super) fn not_done(text: &str) -> Self {
         Self {
             text: text.into(),
+            code: None,
             may_be_done: false,
         }
     }
@@ -57,7 +61,6 @@ pub(super) struct Rig {
     /// What a way of calling remembers between two attempts.
     pub heard: BTreeSet<u64>,
     pub last_id: Option<String>,
-    pub first_loss_at: Option<u64>,
 }
 
 pub(super) fn words(command: &str) -> Vec<&str> {
@@ -108,7 +111,6 @@ impl Rig {
             refused_tokens: BTreeSet::new(),
             heard: BTreeSet::new(),
             last_id: None,
-            first_loss_at: None,
         }
     }
 
@@ -186,6 +188,7 @@ impl Rig {
                 self.submit(|client, now| client.cancel(request, now)).unwrap();
                 return Err(Failure {
                     text: "no reply by the end of the test".into(),
+                    code: None,
                     may_be_done: true,
                 });
             }

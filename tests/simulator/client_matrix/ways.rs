@@ -71,6 +71,19 @@ pub(super) const WAYS: &[Way] = &[
     way("session", &["session", "submit_in", "Session"], |rig, token| {
         session(rig, &push(token))
     }),
+    way("watched transaction", &["submit_transaction_in"], |rig, token| {
+        let session = rig.tested.client.session();
+        let mut purchase = || {
+            let request = rig.submit(|client, now| client.submit_in(session, &["WATCH", LOG], now))?;
+            rig.outcome(request)?;
+            let request =
+                rig.submit(|client, now| client.submit_transaction_in(session, &[words(&push(token))], now))?;
+            not_null(&rig.outcome(request)?)
+        };
+        let outcome = purchase();
+        rig.submit(|client, now| client.end_session(session, now)).unwrap();
+        outcome
+    }),
     way("script", &["submit_script"], |rig, token| {
         let request = rig.submit(|client, now| client.submit_script(&words(&script(token)), now))?;
         rig.outcome(request).map(drop)
@@ -108,12 +121,7 @@ pub(super) const WAYS: &[Way] = &[
     },
     way("scan", &["Cursor"], scan),
     way("cached read", &[], cached_read).with("cache_mb=1"),
-    way("WAIT", &["Connection"], wait),
-    // It never gets its count, so it is nearly always in flight. In a cluster, the other shards' restarts hit it too.
-    Way {
-        max_delay_ms: 1_500,
-        ..way("WAIT without a write", &[], |rig, _| rig.call("WAIT 9 100").map(drop))
-    },
+    way("WAIT in a session", &["Connection"], wait),
     way("WAIT in a pipeline", &[], |rig, token| {
         all(rig, &[&push(token), "WAIT 1 50"]).map(drop)
     }),
@@ -260,22 +268,17 @@ fn cached_read(rig: &mut Rig, _: u64) -> Outcome {
     }
 }
 
-/// Reporting writes that may be lost is its job. For two seconds it does that for every caller.
 fn wait(rig: &mut Rig, token: u64) -> Outcome {
-    rig.call(&push(token))?;
-    // A write that has waited for the servers may come before another loss.
-    let now = rig.now();
-    rig.first_loss_at.take_if(|_| now > token + PAUSE_MS);
-    match rig.call("WAIT 1 50") {
-        Ok(_) => rig.first_loss_at = None,
-        Err(failure) => {
-            let is_report = failure.text.starts_with("the earlier writes cannot be confirmed");
-            if !is_report || now > *rig.first_loss_at.get_or_insert(now) + 2_000 + 2 * PAUSE_MS {
-                return Err(after_write(failure));
-            }
-        }
-    }
-    Ok(())
+    let session = rig.tested.client.session();
+    let mut call = |command: &str| {
+        let request = rig.submit(|client, now| client.submit_in(session, &words(command), now))?;
+        rig.outcome(request).map(drop)
+    };
+    // The second failure says nothing about the write.
+    let outcome =
+        call(&push(token)).and_then(|()| call("WAIT 1 50").map_err(|it| after_write(Failure { code: None, ..it })));
+    rig.submit(|client, now| client.end_session(session, now)).unwrap();
+    outcome
 }
 
 fn lock(rig: &mut Rig, token: u64) -> Outcome {

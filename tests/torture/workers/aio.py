@@ -36,9 +36,9 @@ class Worker:
             case "node":
                 return await call_on_node(self.redis, *commands[0])
             case "pipeline":
-                return await self.redis.pipeline(commands)
+                return await self.redis.pipeline(commands, transaction=False, raise_on_error=False)
             case "transaction":
-                return await self.redis.transaction(commands)
+                return await self.redis.transaction(commands, raise_on_error=False)
             case "session":
                 async with self.redis.session() as session:
                     return [await session.call(*argv) for argv in commands][-1]

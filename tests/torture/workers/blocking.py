@@ -35,9 +35,9 @@ def execute(kind: str, commands: list[list[str]]) -> Any:
         case "node":
             return call_on_node(redis, *commands[0])
         case "pipeline":
-            return redis.pipeline(commands)
+            return redis.pipeline(commands, transaction=False, raise_on_error=False)
         case "transaction":
-            return redis.transaction(commands)
+            return redis.transaction(commands, raise_on_error=False)
         case "session":
             with redis.session() as session:
                 return [session.call(*argv) for argv in commands][-1]

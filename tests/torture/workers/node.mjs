@@ -14,8 +14,8 @@ const redis = hasProvider
 const OPERATIONS = {
   ping: () => null,
   call: ([argv]) => redis.call(...argv),
-  pipeline: (commands) => redis.pipeline(commands),
-  transaction: (commands) => redis.transaction(commands),
+  pipeline: (commands) => redis.pipeline(commands, { throwOnError: false }),
+  transaction: (commands) => redis.transaction(commands, { throwOnError: false }),
   // One of many scripts, so that servers often lack it.
   script: ([[name, key, tag]]) =>
     redis

@@ -17,10 +17,7 @@ enum Class {
 
 /// Returns the path and the text of each file.
 pub(super) fn files(methods: &[Method]) -> Vec<(String, String)> {
-    let builders = methods
-        .iter()
-        .filter(|method| has_builder(method) && !method.is_ported)
-        .map(builder);
+    let builders = methods.iter().filter(|method| has_builder(method)).map(builder);
     let argv = format!(
         "from collections.abc import Sequence\nfrom datetime import datetime, timedelta\n\n\
          from .. import arguments\n{ARGUMENT_TYPES}\n\n{}",
@@ -50,26 +47,22 @@ fn class(methods: &[Method], class: Class) -> String {
         Class::Blocking => ("BlockingCommands", "Iterator, "),
         Class::Queued => ("QueuedCommands", ""),
     };
-    let (builtins, typing, imported, bases, generic) = match class {
-        Class::Queued => ("", "Self", "Queue", "Queue", ""),
+    let (builtins, typing, imported, bases) = match class {
+        Class::Queued => ("", "Self", "Queue", "Queue"),
         _ => (
             "import builtins\n",
             "Any, Generic, Literal, overload",
             "Sender, String",
             "Sender, Generic[String]",
-            "[String]",
         ),
     };
-    let [common, ported] = [false, true].map(|is_ported| {
-        let chosen = methods.iter().filter(|method| method.is_ported == is_ported);
-        let written = chosen.filter_map(|method| match (&method.pages, class) {
-            (Some(_), Class::Queued) => None,
-            (Some(pages), _) => Some(iterator_method(method, pages, class)),
-            (None, Class::Queued) => Some(queued_method(method)),
-            (None, _) => Some(direct_method(method, class)),
-        });
-        join(written, "\n")
+    let written = methods.iter().filter_map(|method| match (&method.pages, class) {
+        (Some(_), Class::Queued) => None,
+        (Some(pages), _) => Some(iterator_method(method, pages, class)),
+        (None, Class::Queued) => Some(queued_method(method)),
+        (None, _) => Some(direct_method(method, class)),
     });
+    let methods = join(written, "\n");
     let resumable = if matches!(class, Class::Async) {
         "from ... import _resumable\n"
     } else {
@@ -79,9 +72,7 @@ fn class(methods: &[Method], class: Class) -> String {
         "{builtins}from collections.abc import {iterator}Sequence\nfrom datetime import datetime, timedelta\n\
          from typing import {typing}\n\n{resumable}from .. import arguments, replies\n{ARGUMENT_TYPES}\
          from ..base import {imported}\nfrom . import argv\n\n\nclass {name}({bases}):\n    \
-         \"\"\"The common commands, with redis-py's names and parameters.\"\"\"\n\n{common}\n\n\
-         class PortedCommands({name}{generic}):\n    \
-         \"\"\"The commands in which a client of ``from_url`` follows redis-py more closely.\"\"\"\n\n{ported}"
+         \"\"\"The common commands, with redis-py's names and parameters.\"\"\"\n\n{methods}"
     )
 }
 

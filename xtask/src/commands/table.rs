@@ -61,8 +61,6 @@ pub(super) enum Rule {
 pub(super) struct Method {
     pub(super) name: String,
     pub(super) doc: String,
-    /// Whether it replaces the method of that name for the clients of `from_url`.
-    pub(super) is_ported: bool,
     /// In the order of the signature.
     pub(super) parameters: Vec<Parameter>,
     pub(super) parts: Vec<Part>,
@@ -139,8 +137,7 @@ impl<'a> Parser<'a> {
     fn method(&self, heading: &str, command: &str, replies: &str) -> Result<Method, String> {
         let (name, order) = heading.split_once('(').unwrap_or((heading, ""));
         let mut method = Method {
-            name: name.trim_start_matches('~').into(),
-            is_ported: name.starts_with('~'),
+            name: name.into(),
             doc: self.doc.into(),
             ..Method::default()
         };
@@ -337,7 +334,7 @@ impl Parameter {
 }
 
 fn is_word(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_uppercase())
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_')
 }
 
 fn camel_case(name: &str) -> String {

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any, Literal, Self, TypeAlias
+from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
-from .._errors import ClientError, ReplyError
+from .._errors import ReplyError
 from .arguments import Argument, invalid
 
 # The type of a client's data: `str`, or `bytes` without an encoding. Before Python 3.13, only type checkers know defaults.
@@ -30,19 +30,12 @@ class Sender:
     _is_queueing = False
     """Whether a session has sent ``MULTI``, and not yet ``EXEC`` or ``DISCARD``."""
 
-    _batch_state: Literal["queueing", "interrupted"] | None = None
-    """Set if a batch has sent that ``MULTI``. No other command may join its transaction."""
-
     def call(self, *argv: Argument) -> Any:
         """Sends a command, and returns its reply."""
         raise NotImplementedError
 
     def _queueing_error(self) -> Exception:
         """Returns the error for a method after ``MULTI``: ``QUEUED`` is not of its type, and could pass for a key's value."""
-        if self._batch_state == "interrupted":
-            return ClientError("the session's transaction was interrupted; start a new session", "session_lost")
-        if self._batch_state:
-            return invalid("the session's transaction is running; wait for its result first")
         return invalid("after MULTI the server only replies QUEUED; queue commands with call(), or use transaction()")
 
 
@@ -56,10 +49,6 @@ class MultiTracker:
         self._sender = sender
         self._before = sender._is_queueing
         self._after = _STARTS_QUEUEING.get(name.upper()) if isinstance(name, str) else None
-        if sender._batch_state == "interrupted" and str(name).upper() == "DISCARD":
-            sender._batch_state = None
-        if sender._batch_state:
-            raise sender._queueing_error()
 
     def __enter__(self) -> None:
         if self._after is not None:

@@ -2,20 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Awaitable, Callable
 from typing import Any, Generic, Self, TypeVar, cast
 
-from .._errors import ClientError, ReplyError
+from .._errors import ReplyError
 from .arguments import Argument, Arguments, one_or_many
-from .base import Command, Conversion, Sender
-from .generated.queued import PortedCommands, QueuedCommands
+from .base import Command, Conversion
+from .generated.queued import QueuedCommands
 
 Results = TypeVar("Results", bound=list[Any] | None)
 """A session's transaction gives `None` if a watched key has changed."""
 
 
-class AsyncBatch(QueuedCommands, Generic[Results]):
+class _Queue(QueuedCommands):
+    def mget(self, keys: Arguments, *args: Argument) -> Self:
+        """Returns the values of keys, in their order. Without keys, a ``PING`` keeps the place of the empty result."""
+        listed = [*one_or_many(keys), *args]
+        return super().mget(listed) if listed else self._queue(lambda _: [], "PING")
+
+    def wait(self, num_replicas: int, timeout: int) -> Self:
+        """Waits up to `timeout` milliseconds for replicas to have the pipeline's earlier writes, and gives their number."""
+        return self.call("WAIT", num_replicas, timeout)
+
+    def waitaof(self, num_local: int, num_replicas: int, timeout: int) -> Self:
+        """Waits like `wait` until those writes are on disk, and gives the number of primaries and of replicas."""
+        return self.call("WAITAOF", num_local, num_replicas, timeout)
+
+
+class AsyncBatch(_Queue, Generic[Results]):
     """Collects the commands of a pipeline or a transaction. Each command method returns the batch, and is not awaited."""
 
     def __init__(self, run: Callable[[list[Command]], Awaitable[Results]]) -> None:
@@ -41,7 +55,7 @@ class AsyncBatch(QueuedCommands, Generic[Results]):
         self._take()
 
 
-class BlockingBatch(QueuedCommands, Generic[Results]):
+class BlockingBatch(_Queue, Generic[Results]):
     """Collects the commands of a pipeline or a transaction. Each command method returns the batch."""
 
     def __init__(self, run: Callable[[list[Command]], Results]) -> None:
@@ -67,73 +81,9 @@ class BlockingBatch(QueuedCommands, Generic[Results]):
         self._take()
 
 
-class _PortedQueue(PortedCommands):
-    def mget(self, keys: Arguments, *args: Argument) -> Self:
-        """Returns the values of keys, in their order. Without keys, a ``PING`` keeps the place of the empty result."""
-        listed = [*one_or_many(keys), *args]
-        return super().mget(listed) if listed else self._queue(lambda _: [], "PING")
-
-
-class AsyncPortedBatch(_PortedQueue, AsyncBatch[Results]):
-    """The batch of a client of ``from_url``."""
-
-
-class BlockingPortedBatch(_PortedQueue, BlockingBatch[Results]):
-    """The batch of a client of ``from_url``."""
-
-
-@contextmanager
-def _queueing(session: Sender) -> Iterator[None]:
-    """Refuses the session's other commands meanwhile, and afterwards too if the transaction may have been left open."""
-    if session._is_queueing:
-        raise session._queueing_error()
-    session._is_queueing, session._batch_state = True, "queueing"
-    is_open = True
-    try:
-        yield
-        is_open = False
-    except (ClientError, ReplyError) as error:
-        is_open = isinstance(error, ClientError) and error.may_be_done
-        raise
-    finally:
-        session._is_queueing, session._batch_state = is_open, "interrupted" if is_open else None
-
-
-# Both wait for each reply: after a refused MULTI, commands that were sent with it would run on their own.
-
-
-async def run_async_transaction(session: Sender, send: Callable[[Command], Any], commands: list[Command]) -> list[Any] | None:
-    has_begun = False
-    try:
-        with _queueing(session):
-            await send(("MULTI",))
-            has_begun = True
-            for argv in commands:
-                await send(argv)
-    except Exception:
-        if has_begun:
-            with suppress(ClientError, ReplyError):
-                await session.call("DISCARD")
-        raise
-    replies: list[Any] | None = await session.call("EXEC")
-    return replies
-
-
-def run_blocking_transaction(session: Sender, send: Callable[[Command], Any], commands: list[Command]) -> list[Any] | None:
-    has_begun = False
-    try:
-        with _queueing(session):
-            send(("MULTI",))
-            has_begun = True
-            for argv in commands:
-                send(argv)
-    except Exception:
-        if has_begun:
-            with suppress(ClientError, ReplyError):
-                session.call("DISCARD")
-        raise
-    replies: list[Any] | None = session.call("EXEC")
-    return replies
+def checked(replies: list[Any], raise_on_error: bool) -> list[Any]:
+    """Returns unconverted replies, or raises the first error among them."""
+    return _results(replies, [None] * len(replies), True) if raise_on_error else replies
 
 
 def _results(replies: Results, conversions: list[Conversion], raise_on_error: bool) -> Results:

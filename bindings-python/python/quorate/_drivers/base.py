@@ -185,7 +185,16 @@ class Driver(ABC):
         return self._add_batch(waiter, requests, raises_reply_errors=False, keeps_failures=True)
 
     def submit_in_session(self, waiter: Waiter, command: tuple[SessionState, Argv], now: int) -> Sequence[int]:
-        session, argv = command
+        return self._submit_in(waiter, self.machine.submit_in, *command, now)
+
+    def submit_transaction_in_session(
+        self, waiter: Waiter, batch: tuple[SessionState, Sequence[Argv]], now: int
+    ) -> Sequence[int]:
+        return self._submit_in(waiter, self.machine.submit_transaction_in, *batch, now)
+
+    def _submit_in(
+        self, waiter: Waiter, submit: Callable[..., int], session: SessionState, argument: object, now: int
+    ) -> Sequence[int]:
         if session.is_ended:
             raise ClientError("the session has ended", "unknown_session")
         if session.driver is None:
@@ -198,7 +207,7 @@ class Driver(ABC):
             raise ClientError("the session was opened before a fork and belongs to the parent process", "session_lost")
         elif session.driver is not self:
             raise ClientError("the session's connection was closed", "session_lost")
-        request = self.machine.submit_in(session.number, argv, now)
+        request = submit(session.number, argument, now)
         while session.requests and session.requests[0] not in self.pending:
             session.requests.popleft()
         session.requests.append(request)
@@ -249,7 +258,7 @@ class Driver(ABC):
         return ()
 
     def wait_until_idle(self, waiter: Waiter, _: None, now: int) -> Sequence[int]:
-        """Ends when no request is pending."""
+        """Ends when the connections can be closed."""
         self._idle_waiters.append(waiter)
         return ()
 
@@ -375,7 +384,7 @@ class Driver(ABC):
                     self._send(output.link, output.parts)
                 else:
                     self._handle(output)
-        if self._idle_waiters and not self.pending:
+        if self._idle_waiters and self.machine.wind_down():
             self._wake_idle_waiters()
 
     def _handle(self, output: ClientOutput) -> None:

@@ -159,7 +159,7 @@ class Dispatcher:
         self._wait(call, seconds)
 
     def wait_until_idle(self, seconds: float) -> None:
-        """Waits until no request is pending here and on the spares, up to `seconds`."""
+        """Waits until the accepted calls have ended here and on the spares, up to `seconds`."""
         deadline = now_ms() + seconds * 1000
         self._run(Call(Driver.wait_until_idle), seconds)
         if spare := self._spare.get(0):

@@ -59,7 +59,7 @@ class EventLoopDriver(Driver):
             self.close("the client's event loop was closed")
 
     async def drain(self, seconds: float) -> None:
-        """Waits until no request is pending, up to `seconds`."""
+        """Waits until the accepted calls have ended, up to `seconds`."""
         idle, now = self.loop.create_future(), now_ms()
         if not self.is_closed:
             self.wait_until_idle(idle, None, now)

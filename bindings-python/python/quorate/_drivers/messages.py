@@ -32,6 +32,7 @@ Channel: TypeAlias = tuple[bytes, bool, bool]
 """A name, whether it is a pattern, and whether it is sharded."""
 
 _MAX_UNREAD_ERRORS = 16
+_GAP = "the reader was 128 MiB behind, and the oldest messages were dropped; read on to get the others"
 
 
 def channel_list(channels: Iterable[Name], patterns: Iterable[Name], sharded: Iterable[Name]) -> list[Channel]:
@@ -123,6 +124,8 @@ class MessageQueue(Generic[Item]):
                 self.missed += 1
         except IndexError:
             pass
+        if self.missed > missed and self._max_bytes and not (self._errors and self._errors[0][0] < 0):
+            self._errors.appendleft((-1, ClientError(_GAP, "full")))
         items.append((item, self._added_bytes))
         self._added += 1
         self._added_bytes += size + MESSAGE_OVERHEAD

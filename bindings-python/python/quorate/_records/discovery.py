@@ -45,9 +45,9 @@ class Config:  # {@core sentinel::discovery::Config} Its constructor raises `Set
     name: str  # {@core}
     """The master name under which the sentinels monitor the primary."""
     sentinels: Sequence[Address | tuple[str, int]]  # {@core}
-    """The addresses of the initial sentinels, in query order. At least one."""
+    """The addresses of the initial sentinels. At least one."""
     sentinel_timeout_ms: int = field(default=500, kw_only=True)  # {@core}
-    """The time to connect to a sentinel and get its replies before trying the next one. Default 500 ms; at least 1."""
+    """The time to connect to a sentinel and get its replies. Default 500 ms; at least 1."""
     node_timeout_ms: int = field(default=1_000, kw_only=True)  # {@core}
     """The time to connect to a server and verify its role. Default 1,000 ms; at least 1."""
     give_up_after_ms: int | None = field(default=10_000, kw_only=True)

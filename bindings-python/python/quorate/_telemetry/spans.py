@@ -55,7 +55,7 @@ class OperationTracer:
         failure = None
         try:
             yield traced
-            if operation in (Driver.submit_pipeline, Driver.submit_transaction):
+            if operation in (Driver.submit_pipeline, Driver.submit_transaction, Driver.submit_transaction_in_session):
                 errors = (reply for reply in traced.result or () if isinstance(reply, ReplyError))
                 failure = next(map(_describe_error, errors), None)
         except BaseException as error:
@@ -90,6 +90,8 @@ def _describe(operation: Operation, argument: Any) -> Attributes | None:
             return _describe_batch("PIPELINE", argument)
         case Driver.submit_transaction:
             return _describe_batch("MULTI", argument)
+        case Driver.submit_transaction_in_session:
+            return _describe_batch("MULTI", argument[1])
     return None
 
 

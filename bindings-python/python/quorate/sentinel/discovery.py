@@ -1,6 +1,6 @@
 """Client-side discovery of a primary and its replicas through sentinels, with detection of failovers.
 
-A `Discovery` follows the Sentinel client specification in the Redis documentation. It opens no connection:
+A `Discovery` asks all sentinels, and follows the newest configuration. It opens no connection:
 
 1. Call `Discovery.request` for every new connection, including one that replaces a broken one, and report each event.
 2. Call `Discovery.drain`, and process the outputs in order. Call `Discovery.tick` at `Discovery.next_tick_ms`.
@@ -16,6 +16,7 @@ server becomes the primary, `Invalidate` closes the connections to the old one.
 >>> answers = {                                            # canned replies instead of servers
 ...     b"GET-MASTER-ADDR-BY-NAME": ["10.0.0.1", "6379"],
 ...     b"SENTINELS": [],                                  # no other sentinels
+...     b"MASTER": ["config-epoch", "1"],
 ...     b"ROLE": ["master", 0, []],
 ... }
 >>> while outputs := discovery.drain():

@@ -7,3 +7,4 @@ mod pipeline_order;
 mod routed;
 pub(super) mod slot_map_refresh;
 pub(super) mod state;
+pub(super) mod waits;

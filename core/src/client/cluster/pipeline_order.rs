@@ -2,8 +2,8 @@
 //!
 //! Such commands share a connection, so only three things can reorder them:
 //!
-//! - A blocking command has its own connection, and a module command waits until the router has looked up its keys.
-//!   These run alone: later commands are held back. So does a command such as `FLUSHALL`, which concerns every key.
+//! - A blocking command has its own connection, so it runs alone: later commands are held back. So does a command such
+//!   as `FLUSHALL`, which concerns every key.
 //! - A read may go to a replica. In these pipelines, reads go to primaries.
 //! - A node may reject a command and accept a later one. If the later one is a read, it is repeated. If it is a write,
 //!   the rest of the pipeline fails.
@@ -15,6 +15,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use crate::client::connections::command_queue::{PendingRequest, command_size};
+use crate::client::connections::written_keys::WrittenKeys;
 use crate::cluster::Router;
 use crate::command::spans_shards;
 
@@ -41,8 +42,8 @@ struct Pipeline {
     delayed: BTreeMap<Vec<u8>, BTreeMap<u64, u64>>,
     /// The commands that later ones no longer wait for.
     cancelled: BTreeSet<u64>,
-    /// The sockets that have answered its writes, while it holds commands back. A `WAIT` is among those.
-    written: Vec<u64>,
+    /// If it has a `WAIT`: the sockets that have answered its writes, each with their keys.
+    written: Option<BTreeMap<u64, WrittenKeys>>,
 }
 
 impl Pipeline {
@@ -64,14 +65,14 @@ pub(crate) struct Pipelines {
     /// The first requests of those that hold commands back, and the number of those with delayed commands.
     holding_back: Vec<u64>,
     with_delays: usize,
-    /// The first requests of those that have written no command to a socket.
-    pub(crate) unsent: BTreeSet<u64>,
+    /// The first requests of those with a `WAIT` that have ended, and whose connections are still reserved.
+    pub(crate) ended: Vec<u64>,
     /// The size of all held-back commands.
     pub(super) held_bytes: usize,
 }
 
 impl Pipelines {
-    pub(crate) fn begin(&mut self, requests: Range<u64>, is_strict: bool) {
+    pub(crate) fn begin(&mut self, requests: Range<u64>, is_strict: bool, has_wait: bool) {
         let pipeline = Pipeline {
             requests: requests.clone(),
             routed: 0,
@@ -80,10 +81,9 @@ impl Pipelines {
             held_back: VecDeque::new(),
             delayed: BTreeMap::new(),
             cancelled: BTreeSet::new(),
-            written: Vec::new(),
+            written: has_wait.then(BTreeMap::new),
         };
         self.all.insert(requests.start, pipeline);
-        self.unsent.insert(requests.start);
     }
 
     pub(super) fn count_held_back(&self) -> usize {
@@ -93,7 +93,7 @@ impl Pipelines {
     /// Removes a pipeline. Returns its request IDs, and those of the commands that it held back.
     pub(crate) fn remove(&mut self, first: u64) -> Option<(Range<u64>, Vec<u64>)> {
         let pipeline = self.all.remove(&first)?;
-        self.unsent.remove(&first);
+        self.ended.extend(pipeline.written.is_some().then_some(first));
         self.holding_back.retain(|other| *other != first);
         self.with_delays -= usize::from(!pipeline.delayed.is_empty());
         self.held_bytes -= pipeline.held_back.iter().map(|held| held.size).sum::<usize>();
@@ -101,13 +101,9 @@ impl Pipelines {
         Some((pipeline.requests, held_back.collect()))
     }
 
-    pub(crate) fn holds_back(&self) -> bool {
-        !self.holding_back.is_empty()
-    }
-
-    /// Returns the sockets that have answered the writes of a command's pipeline.
-    pub(crate) fn written(&mut self, pending: &PendingRequest) -> Option<&mut Vec<u64>> {
-        Some(&mut self.all.get_mut(&pending.pipeline()?)?.written)
+    /// Returns the sockets that have answered the writes of a command's pipeline, if that has a `WAIT`.
+    pub(crate) fn written(&mut self, pending: &PendingRequest) -> Option<&mut BTreeMap<u64, WrittenKeys>> {
+        self.all.get_mut(&pending.waiting_pipeline()?)?.written.as_mut()
     }
 
     /// Returns whether no command can have overtaken another.
@@ -116,12 +112,11 @@ impl Pipelines {
     }
 
     /// Returns whether a command can go to the router now. Otherwise it is held back.
-    pub(crate) fn admit<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A], router: &Router) -> bool {
+    pub(crate) fn admit<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> bool {
         let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
             return true;
         };
-        let runs_alone =
-            pending.may_block || spans_shards(pending.name) || (pending.name.is_empty() && !router.has_learned(argv));
+        let runs_alone = pending.may_block || spans_shards(pending.name);
         if pipeline.held_back.is_empty() {
             if pipeline.start(runs_alone) {
                 return true;
@@ -140,13 +135,13 @@ impl Pipelines {
     }
 
     /// Removes and returns a held-back command that can start now.
-    pub(crate) fn next(&mut self, router: &Router) -> Option<HeldBack> {
+    pub(crate) fn next(&mut self) -> Option<HeldBack> {
         let (position, held) = self.holding_back.iter().enumerate().find_map(|(position, first)| {
             let pipeline = self.all.get_mut(first)?;
             let next = pipeline.held_back.front()?;
-            let is_learned = next.pending.name.is_empty() && router.has_learned(&next.argv);
+
             let held = pipeline
-                .start(next.runs_alone && !is_learned)
+                .start(next.runs_alone)
                 .then(|| pipeline.held_back.pop_front())??;
             Some((pipeline.held_back.is_empty().then_some(position), held))
         })?;

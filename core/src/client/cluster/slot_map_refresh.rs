@@ -79,10 +79,6 @@ impl Topology {
         earlier(self.deadline, self.refresh_at)
     }
 
-    pub(crate) fn is_fetching(&self) -> bool {
-        self.deadline.is_some()
-    }
-
     /// Returns whether a refresh has ended within the last second. If not, a command for every shard causes one.
     pub(crate) fn is_recent(&self, now: u64) -> bool {
         now.saturating_sub(self.ended_at) <= MAP_TIMEOUT_MS
@@ -169,7 +165,7 @@ mod tests {
             let node = topology.next_node(&config, 0).expect("a node");
             let map = topology.replied(&node, decoder.poll().expect("RESP").expect("a reply"), &config, 0);
             assert_eq!(
-                [map.is_none(), topology.is_fetching(), topology.refusal.is_some()],
+                [map.is_none(), topology.deadline.is_some(), topology.refusal.is_some()],
                 [is_refused; 3]
             );
         }

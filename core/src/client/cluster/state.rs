@@ -1,16 +1,16 @@
 //! Cluster support: the router assigns commands to nodes, and each node has its own connections.
 
-use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::pipeline_order::Pipelines;
 use super::routed::Routed;
-use super::slot_map_refresh::{MAP_REQUEST, Topology};
+use super::slot_map_refresh::Topology;
+use super::waits::Waits;
 use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use crate::client::connections::connection::{Connection, Purpose, earlier};
-use crate::client::connections::pending_outputs::{Outbox, Queued};
+use crate::client::connections::pending_outputs::Outbox;
 use crate::client::connections::pool::Connections;
 use crate::client::reports::error::Error;
 use crate::client::settings::config::{Config, LOOKUP_INTERVAL_MS, Servers};
@@ -23,6 +23,7 @@ pub(crate) struct Cluster {
     pub(crate) routed: Routed,
     pub(crate) topology: Topology,
     pub(crate) pipelines: Pipelines,
+    pub(crate) waits: Waits,
     /// The time and cause of the latest node failure.
     last_failure: Option<(u64, String)>,
 }
@@ -55,6 +56,7 @@ impl Cluster {
             routed: Routed::new(router),
             topology: Topology::default(),
             pipelines: Pipelines::default(),
+            waits: Waits::default(),
             last_failure: None,
         })
     }
@@ -63,8 +65,13 @@ impl Cluster {
         earlier(self.routed.next_tick_ms(), self.topology.next_tick_ms())
     }
 
+    /// Returns the requests that have started. Those that a pipeline holds back follow one of these.
+    pub(crate) fn requests(&self) -> impl Iterator<Item = &PendingRequest> {
+        self.routed.requests().chain(self.waits.requests())
+    }
+
     pub(crate) fn count_requests(&self) -> usize {
-        self.routed.len() + self.pipelines.count_held_back()
+        self.routed.len() + self.waits.len() + self.pipelines.count_held_back()
     }
 
     /// Returns the size in bytes of the commands that are in the router or held back by pipelines.
@@ -92,9 +99,9 @@ impl Cluster {
         Some(pending.request)
     }
 
-    /// Cancels a request in the router, and returns it if it was there.
+    /// Cancels a request that has started, and returns it if it was there.
     pub(crate) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
-        let pending = self.routed.cancel(request)?;
+        let pending = self.routed.cancel(request).or_else(|| self.waits.remove(request))?;
         self.pipelines.finished(&pending);
         self.pipelines.cancelled(&pending);
         Some(pending)
@@ -135,17 +142,6 @@ impl Cluster {
         known.get(index as usize).cloned()
     }
 
-    /// Returns whether a session that could not connect is free to try another primary. It has sent nothing, and has
-    /// neither a key nor an internal command for that node.
-    pub(crate) fn has_other_node_for(&self, connection: &Connection) -> bool {
-        let queue = &connection.queue;
-        connection.session().is_some()
-            && connection.slot.is_none()
-            && !(connection.is_established() || queue.is_empty() || queue.has_in_flight())
-            && queue.iter().all(|pending| pending.request != INTERNAL)
-            && (connection.failures as usize) < self.primaries().len()
-    }
-
     /// Returns the primaries that serve slots.
     pub(crate) fn primaries(&self) -> Vec<Address> {
         let shards = self.map().shards().iter();
@@ -174,7 +170,10 @@ impl Cluster {
         config: &Config,
         now: u64,
     ) -> Result<Option<usize>, Error> {
-        let is_plain = !pending.may_block && pending.binding != Binding::Cursor && config.cache_bytes == 0;
+        let is_plain = !pending.may_block
+            && pending.waiting_pipeline().is_none()
+            && pending.binding != Binding::Cursor
+            && config.cache_bytes == 0;
         let node = is_plain
             .then(|| self.routed.router().direct_node(argv, pending.needs_primary()))
             .flatten();
@@ -246,6 +245,7 @@ impl Cluster {
         pending: &PendingRequest,
         send: u64,
         is_rejected: bool,
+        connections: &mut Connections,
         outbox: &mut Outbox,
     ) -> Option<Value> {
         if is_rejected {
@@ -264,55 +264,32 @@ impl Cluster {
             ));
         }
         self.cancel(pending.request);
-        self.fail(pending, Error::OutOfOrder, outbox);
+        self.fail(pending, Error::OutOfOrder, connections, outbox);
         Some(Value::Null)
     }
 
-    /// Records the pipelines of sends that are being written.
-    pub(crate) fn record_sent<'a>(&mut self, mut sends: impl Iterator<Item = &'a PendingRequest>) {
-        while !self.pipelines.unsent.is_empty()
-            && let Some(send) = sends.next()
-        {
-            if let Some(first) = self.request_of(send.request).and_then(PendingRequest::pipeline) {
-                self.pipelines.unsent.remove(&first);
-            }
-        }
-    }
-
-    /// Returns the error of a request, marked if other commands of its pipeline may have run or may still run.
-    pub(crate) fn pipeline_error(&self, pending: &PendingRequest, error: Error, connections: &Connections) -> Error {
-        // Without a map, no command was sent.
-        if error.may_be_done() || self.map().nodes().is_empty() {
-            return error;
-        }
-        let Some(first) = pending.pipeline() else {
-            return error;
-        };
-        let may_be_own = |(connection, send): (&Connection, &PendingRequest)| {
-            !matches!(send.request, INTERNAL | MAP_REQUEST)
-                && !connection.queue.is_sent(send)
-                && self
-                    .request_of(send.request)
-                    .is_none_or(|other| other.pipeline() == Some(first))
-        };
-        let nodes = connections.iter().filter(|it| !it.has_callers());
-        let mut sends = nodes.flat_map(|it| it.queue.iter().map(move |send| (it, send)));
-        match self.pipelines.unsent.contains(&first) && !sends.any(may_be_own) {
-            true => error,
-            false => Error::Pipeline(Box::new(error)),
-        }
-    }
-
-    /// Fails a request that has left the router, together with the unfinished commands of its pipeline.
-    pub(crate) fn fail(&mut self, pending: &PendingRequest, error: Error, outbox: &mut Outbox) {
+    /// Fails a request that has left the router, together with the unfinished commands of its pipeline. None of those
+    /// is sent afterwards.
+    pub(crate) fn fail(
+        &mut self,
+        pending: &PendingRequest,
+        error: Error,
+        connections: &mut Connections,
+        outbox: &mut Outbox,
+    ) {
         let mut failed = Vec::from([pending.request]);
         if let Some(first) = pending.pipeline()
             && let Some((requests, held_back)) = self.pipelines.remove(first)
         {
-            failed.extend(requests.filter(|request| self.cancel(*request).is_some()));
+            for request in requests {
+                self.withdraw_sends(request, connections);
+                failed.extend(self.cancel(request).map(|_| request));
+            }
             failed.extend(held_back);
         }
-        outbox.extend(failed.into_iter().map(|request| Queued::Failed(request, error.clone())));
+        for request in failed {
+            outbox.fail(&PendingRequest { request, ..*pending }, error.clone());
+        }
     }
 
     pub(crate) fn record_failure(&mut self, node: &Address, cause: &str, now: u64) {
@@ -365,6 +342,7 @@ pub(crate) fn caller_request(
     pending: &PendingRequest,
 ) -> PendingRequest {
     match (cluster, connection.purpose) {
+        _ if let RequestKind::Wait(request) = pending.kind => PendingRequest { request, ..*pending },
         (Some(cluster), Purpose::Node { .. }) if pending.request != INTERNAL => {
             let caller_request = cluster.request_of(pending.request).copied();
             caller_request.unwrap_or(PendingRequest::internal(RequestKind::Command))

@@ -6,7 +6,7 @@ use core::ops::Range;
 
 use super::deadlines::Deadlines;
 use crate::client::settings::config::Config;
-use crate::command::{Binding, ChangeProof, CommandName, CommandTraits, Waits};
+use crate::command::{Binding, CommandName, CommandTraits, Waits};
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
 pub(crate) const INTERNAL: u64 = 0;
@@ -16,12 +16,7 @@ pub(crate) const INTERNAL: u64 = 0;
 pub(crate) enum RequestKind {
     Command,
     /// A command of a pipeline that writes, so that its order matters.
-    Pipeline {
-        /// The pipeline's first request.
-        first: u64,
-        /// Whether earlier commands of the pipeline have run.
-        is_partly_done: bool,
-    },
+    Pipeline(Pipeline),
     /// A session's command that the router sends to every shard. Here it is a fence that is never sent, and only keeps
     /// the session's order.
     Broadcast,
@@ -29,8 +24,6 @@ pub(crate) enum RequestKind {
     Ttl(u64),
     /// `INFO server`, which shows whether a scan's cursor belongs to this server.
     ServerId,
-    /// `CLUSTER NODES`, ahead of this request's first `SCAN` of a node.
-    PassStart(u64),
     /// `CLUSTER NODES`, which also lists the primaries without slots.
     Members,
     /// `UNWATCH` or `DISCARD` after the end of a session.
@@ -39,18 +32,36 @@ pub(crate) enum RequestKind {
     Login,
     /// A subscription that is restored on a new connection, or an unsubscribe from one that is no longer wanted.
     Resubscribe,
+    /// `SCRIPT LOAD`, ahead of a pipeline that runs the script by its hash.
+    Load,
     /// `PING`, which checks that the server is alive.
     Ping,
+    /// `HELLO`, which shows whether the server is still a primary.
+    Role,
     /// `CLIENT LIST`, which shows whether the server holds the commands of silent connections.
     Inquiry,
     /// `CLUSTER INFO` or `ROLE` to a replica whose primary has failed.
     Election,
     /// The question to a sentinel of who the master is.
     Survey,
-    /// `WAIT` or `WAITAOF` for one or more callers, with the ID of this send.
+    /// One node's part of the `WAIT` or `WAITAOF` with this request.
     Wait(u64),
-    /// Makes a later `WAIT` cover the client's writes up to this number, whichever connections they used.
-    Barrier(u64),
+}
+
+/// A pipeline whose order matters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Pipeline {
+    /// Its first request. The others follow without a gap.
+    pub(crate) first: u64,
+    pub(crate) len: u32,
+    /// Whether it has a `WAIT` or `WAITAOF`, and so needs connections of its own.
+    pub(crate) has_wait: bool,
+}
+
+impl Pipeline {
+    pub(crate) fn last(self) -> u64 {
+        self.first + u64::from(self.len) - 1
+    }
 }
 
 /// A command that has no reply yet.
@@ -74,12 +85,13 @@ pub(crate) struct PendingRequest {
     pub(crate) blocks_ms: u32,
     pub(crate) name: CommandName,
     pub(crate) kind: RequestKind,
-    /// These five are from the [command table](CommandTraits).
+    /// These four are from the [command table](CommandTraits).
     pub(crate) binding: Binding,
     pub(crate) is_idempotent: bool,
     pub(crate) may_write: bool,
     pub(crate) has_user_errors: bool,
-    pub(crate) change_proof: ChangeProof,
+    /// Whether running it can change anything beyond its connection.
+    pub(crate) has_effect: bool,
     /// Whether the commands behind it stay unsent until its reply, so that they can still move to another connection.
     pub(crate) is_fence: bool,
     /// Whether it follows its session's `MULTI`.
@@ -111,7 +123,7 @@ impl PendingRequest {
             is_idempotent: false,
             may_write: false,
             has_user_errors: false,
-            change_proof: ChangeProof::None,
+            has_effect: false,
             is_fence: false,
             is_in_multi: false,
             may_block: false,
@@ -128,7 +140,7 @@ impl PendingRequest {
             is_idempotent: traits.is_idempotent,
             may_write: traits.may_write,
             has_user_errors: traits.has_user_errors,
-            change_proof: traits.change_proof,
+            has_effect: !traits.is_idempotent && traits.binding != Binding::Connection,
             may_block: traits.waits != Waits::No,
             blocks_ms: traits
                 .waits
@@ -142,7 +154,7 @@ impl PendingRequest {
     /// Returns whether it can be retried after it may have run. A read in a pipeline cannot, since it could then see
     /// the writes that follow it.
     pub(crate) fn can_resend(&self) -> bool {
-        self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline { .. })
+        self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline(_))
     }
 
     /// Returns whether it is sent again after its connection was lost in flight.
@@ -157,7 +169,7 @@ impl PendingRequest {
             blocks_ms: self.blocks_ms,
             may_write: self.may_write,
             has_user_errors: self.has_user_errors,
-            change_proof: self.change_proof,
+            deadline: self.deadline,
             has_references: self.has_references,
             ..Self::internal(RequestKind::Command)
         }
@@ -168,8 +180,10 @@ impl PendingRequest {
         self.may_block && !self.is_in_multi && self.binding != Binding::Connection
     }
 
-    pub(crate) fn is_shared_wait(&self) -> bool {
-        matches!(self.kind, RequestKind::Wait(_))
+    /// Returns the first request of its pipeline, if that has a `WAIT`.
+    pub(crate) fn waiting_pipeline(&self) -> Option<u64> {
+        self.pipeline()
+            .filter(|_| matches!(self.kind, RequestKind::Pipeline(pipeline) if pipeline.has_wait))
     }
 
     /// Returns whether a cluster's replica must not answer it. A replica would miss a pipeline's writes, and does not
@@ -180,7 +194,7 @@ impl PendingRequest {
 
     pub(crate) fn pipeline(&self) -> Option<u64> {
         match self.kind {
-            RequestKind::Pipeline { first, .. } => Some(first),
+            RequestKind::Pipeline(pipeline) => Some(pipeline.first),
             _ => None,
         }
     }
@@ -312,7 +326,9 @@ impl RequestQueue {
     }
 
     /// Marks the commands up to the first fence as sent, and returns the range of those that were not.
-    pub(crate) fn send(&mut self) -> Range<usize> {
+    ///
+    /// With `holds_effects`, it also stops before the first command that has an effect.
+    pub(crate) fn send(&mut self, holds_effects: bool) -> Range<usize> {
         if self.cancelled > 0 {
             self.drop_cancelled();
         }
@@ -322,7 +338,16 @@ impl RequestQueue {
         });
         self.may_have_fence = fence.is_some();
         let from = (self.sent - self.start) as usize;
-        self.sent = fence.unwrap_or(self.end());
+        let held = holds_effects
+            .then(|| {
+                self.pending
+                    .range(self.count_sent()..)
+                    .find(|pending| pending.has_effect)
+            })
+            .flatten();
+        self.sent = fence
+            .unwrap_or(self.end())
+            .min(held.map_or(u64::MAX, |held| held.start));
         from..(self.sent - self.start) as usize
     }
 
@@ -340,19 +365,9 @@ impl RequestQueue {
         self.pop();
     }
 
-    pub(crate) fn shared_wait(&self) -> Option<&PendingRequest> {
-        self.may_have_fence
-            .then(|| self.iter().find(|pending| pending.is_shared_wait()))?
-    }
-
     fn fence(&self) -> Option<&PendingRequest> {
         self.may_have_fence
             .then(|| self.iter().find(|pending| pending.is_fence))?
-    }
-
-    /// Returns the offset of the next command to be sent.
-    pub(crate) fn sent_offset(&self) -> u64 {
-        self.sent
     }
 
     pub(crate) fn has_unsent(&self) -> bool {
@@ -527,7 +542,9 @@ impl RequestQueue {
     }
 
     /// Cancels the requests whose deadline has passed. Returns them with whether they had been sent.
-    pub(crate) fn expire(&mut self, now: u64) -> Vec<(PendingRequest, bool)> {
+    ///
+    /// With `is_routed`, a sent request only loses its deadline, because the router still needs its reply.
+    pub(crate) fn expire(&mut self, now: u64, is_routed: bool) -> Vec<(PendingRequest, bool)> {
         let new = self.pending.range(self.index_at(self.deadlines.indexed())..);
         let new = new.filter(|pending| !pending.is_cancelled());
         self.deadlines
@@ -542,6 +559,10 @@ impl RequestQueue {
         let mut expired = Vec::new();
         for start in due {
             let index = self.index_at(start);
+            if is_routed && start < self.sent && self.pending[index].request != INTERNAL {
+                self.pending[index].deadline = u64::MAX;
+                continue;
+            }
             expired.push((self.pending[index], start < self.sent));
             self.abandon(index);
         }
@@ -608,7 +629,7 @@ mod tests {
                         queue.push(pending, |buffer| buffer.extend(request.to_le_bytes()));
                     }
                     5 => {
-                        queue.send();
+                        queue.send(false);
                         prop_assert!(!queue.iter().any(PendingRequest::is_cancelled));
                     }
                     6 if queue.has_in_flight() => queue.pop(),
@@ -622,7 +643,7 @@ mod tests {
                             all.map(|it| (it.request, it.deadline, queue.is_sent(it))).collect()
                         };
                         let (due, rest): (Vec<_>, Vec<_>) = callers(&queue).into_iter().partition(|it| it.1 <= now);
-                        let expired = queue.expire(now).into_iter().filter(|(it, _)| it.request != INTERNAL);
+                        let expired = queue.expire(now, false).into_iter().filter(|(it, _)| it.request != INTERNAL);
                         let expired: Vec<_> = expired.map(|(it, is_sent)| (it.request, it.deadline, is_sent)).collect();
                         prop_assert_eq!(expired, due);
                         prop_assert_eq!(&callers(&queue), &rest);

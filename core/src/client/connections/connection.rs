@@ -3,7 +3,10 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Weak;
 use alloc::vec::Vec;
+use core::fmt::Debug;
+use core::panic::RefUnwindSafe;
 
 use super::command_queue::{INTERNAL, PendingRequest, RequestQueue};
 use super::handshake::Handshake;
@@ -12,8 +15,8 @@ use super::pipeline_order::HeldReply;
 use super::pubsub::Subscribed;
 use super::retries::Retries;
 use super::server_id::ServerId;
-use super::socket_writes::SocketWrites;
 use super::transaction::QueuedReplies;
+use crate::client::reports::error::Error;
 use crate::client::settings::config::Config;
 use crate::cluster::Address;
 use crate::resp::{Decoder, Limits, View};
@@ -101,6 +104,12 @@ pub(crate) struct Connection {
     pub(crate) is_owner_known: bool,
     /// If it is dedicated: whether its latest caller is a pipeline with `WAIT`.
     pub(crate) is_for_wait: bool,
+    /// In a cluster, the first request of the pipeline with `WAIT` that has reserved it.
+    pub(crate) reserved_by: Option<u64>,
+    /// If it is a session's: whether that has sent anything, so that it depends on the socket.
+    pub(crate) has_sent: bool,
+    /// The same for a write that may have taken effect.
+    pub(crate) has_written: bool,
     /// Whether it became unresponsive with writes in flight, and another connection has replaced it.
     pub(crate) is_retired: bool,
     /// Whether the next handshake leaves out `HELLO`, because a server closed the socket on it.
@@ -140,7 +149,8 @@ pub(crate) struct Socket {
     /// The replies that preceded the final one of the first request.
     pub(crate) queued: QueuedReplies,
     pub(crate) server_id: ServerId,
-    pub(crate) writes: SocketWrites,
+    /// The latest request that has written on it, or 0.
+    pub(crate) last_write: u64,
     /// The decoder's offset after the latest answer to the client's own `PING`.
     pub(crate) pong_end: Option<u64>,
     /// Whether the driver has reported its close. The replies that are still buffered are read first.
@@ -162,8 +172,13 @@ pub(crate) struct Socket {
     pub(crate) is_in_doubt: bool,
     /// When its server was last asked about it, if no bytes have come since.
     pub(crate) asked_about_at: Option<u64>,
-    /// When its handshake ended.
+    /// When the driver was asked for it, and when its handshake ended. Its server accepted it between those times.
+    pub(crate) requested_at: u64,
     pub(crate) ready_at: u64,
+    /// When its server was last asked for its role, ahead of a message.
+    pub(crate) role_checked_at: u64,
+    /// The pending pipelines whose scripts were loaded over it.
+    pub(crate) loaded: Vec<Weak<dyn Debug + Send + Sync + RefUnwindSafe>>,
 }
 
 impl Socket {
@@ -175,7 +190,7 @@ impl Socket {
             handshake: Handshake::default(),
             queued: QueuedReplies::default(),
             server_id: ServerId::default(),
-            writes: SocketWrites::default(),
+            last_write: 0,
             pong_end: None,
             is_closed: false,
             has_failed: false,
@@ -186,7 +201,10 @@ impl Socket {
             kept_until: None,
             is_in_doubt: false,
             asked_about_at: None,
+            requested_at: 0,
             ready_at: 0,
+            role_checked_at: 0,
+            loaded: Vec::new(),
         }
     }
 }
@@ -202,6 +220,7 @@ impl Connection {
     /// still hold back replies that were sent in time. They get as much time as the driver was late, once.
     pub(crate) fn catch_up(&mut self, length: usize, now: u64) {
         if length >= MIN_FULL_READ
+            && self.has_callers()
             && let Some(deadline) = self.queue.next_deadline()
             && (self.socket.catch_up_until..now).contains(&deadline)
         {
@@ -227,6 +246,9 @@ impl Connection {
             slot: None,
             is_owner_known: false,
             is_for_wait: false,
+            reserved_by: None,
+            has_sent: false,
+            has_written: false,
             is_retired: false,
             skips_hello: false,
             has_retried_hello: false,
@@ -275,6 +297,16 @@ impl Connection {
         self.is_shared() || (self.is_dedicated() && self.state == State::Ready)
     }
 
+    /// Returns whether it is shared by reads that a replica answers.
+    pub(crate) fn reads_from_replica(&self) -> bool {
+        let handshake = &self.socket.handshake;
+        match self.purpose {
+            Purpose::Reader => handshake.is_master != Some(true),
+            Purpose::Node { .. } => handshake.is_reader,
+            _ => false,
+        }
+    }
+
     pub(crate) fn is_dedicated(&self) -> bool {
         matches!(self.purpose, Purpose::Dedicated | Purpose::Node { is_dedicated: true })
     }
@@ -286,13 +318,21 @@ impl Connection {
 
     /// Returns whether its caller usually ends soon, so that another can wait for its socket.
     pub(crate) fn is_short_lived(&self) -> bool {
-        self.session().is_some() || (self.is_for_wait && self.purpose == Purpose::Dedicated)
+        self.session().is_some() || (self.is_for_wait && self.is_dedicated())
     }
 
     pub(crate) fn session(&self) -> Option<u64> {
         match self.purpose {
             Purpose::Session(session) => Some(session),
             _ => None,
+        }
+    }
+
+    /// Returns the error that ends its session. One that has written cannot simply be started again.
+    pub(crate) fn ending(&self, error: Error) -> Error {
+        match self.has_written && error.code() == "session_lost" {
+            true => Error::SessionWrote(self.address.clone()).with_cause(error.cause_text().map(Into::into)),
+            false => error,
         }
     }
 
@@ -371,7 +411,10 @@ impl Connection {
     }
 
     pub(crate) fn is_idle(&self) -> bool {
-        self.queue.is_empty() && self.retries.due_at().is_none() && self.state != State::Draining
+        self.queue.is_empty()
+            && self.retries.due_at().is_none()
+            && self.state != State::Draining
+            && self.reserved_by.is_none()
     }
 
     /// Removes the first request after its final reply.

@@ -42,12 +42,10 @@ pub(crate) struct Handshake {
     /// Whether `HELLO` has failed, so that the handshake is repeated in RESP2.
     must_fall_back: bool,
     /// Whether it sends `READONLY`, to read from a replica of a cluster.
-    is_reader: bool,
+    pub(crate) is_reader: bool,
     /// Whether the server sends invalidations on this socket.
     pub(crate) is_tracking: bool,
     pub(crate) tracking_error: Option<String>,
-    /// Whether every command moves the offset for which `WAIT` waits, as before Redis 7.2.
-    pub(crate) has_global_offset: bool,
     /// The role that `HELLO` reported, and the server's ID for the socket.
     pub(crate) is_master: Option<bool>,
     pub(crate) client_id: Option<u64>,
@@ -212,13 +210,9 @@ impl Handshake {
             // In RESP2 the server accepts it, and then sends no invalidations.
             self.is_tracking = !self.must_fall_back;
         } else if step == Some(Step::Hello) {
-            let role = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"role"));
-            self.is_master = role.map(|(_, role)| role.as_bytes() == Some(b"master"));
+            self.is_master = is_master(reply);
             let id = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"id"));
             self.client_id = id.and_then(|(_, id)| id.as_int()?.try_into().ok());
-            let version = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"version"));
-            let version = version.and_then(|(_, version)| version.as_bytes()).unwrap_or_default();
-            self.has_global_offset = version.starts_with(b"6.") || version.starts_with(b"7.0.");
         }
         match (self.steps.is_empty(), self.must_fall_back) {
             (false, _) => HandshakeStatus::Waiting,
@@ -261,4 +255,10 @@ pub(crate) fn auth_command(config: &Config) -> Option<Vec<&[u8]>> {
 /// Returns whether an error reply says that a password is wrong.
 pub(crate) fn is_wrong_password(error: &[u8]) -> bool {
     error.starts_with(b"WRONGPASS") || error.starts_with(b"ERR invalid password")
+}
+
+/// Returns whether a reply to `HELLO` comes from a primary, if it tells.
+pub(crate) fn is_master(reply: &View<'_>) -> Option<bool> {
+    let (_, role) = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"role"))?;
+    Some(role.as_bytes() == Some(b"master"))
 }

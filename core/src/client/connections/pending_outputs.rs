@@ -6,8 +6,9 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::command_queue::{INTERNAL, PendingRequest, RequestKind};
+use super::command_queue::{INTERNAL, PendingRequest};
 use super::connection::Connection;
+use super::effects::Effects;
 use super::endpoint::Endpoint;
 use crate::client::reports::error::Error;
 use crate::client::reports::events::{Event, EventKind, Level};
@@ -62,6 +63,7 @@ const DROP_INTERVAL_MS: u64 = 1_000;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Outbox {
     queue: VecDeque<Queued>,
+    pub(crate) effects: Effects,
     pub(crate) event_level: Option<Level>,
     /// The gauges are filled in on request.
     pub(crate) counters: Stats,
@@ -102,17 +104,9 @@ impl Outbox {
 
     /// Fails a caller's request. The error also covers its earlier attempts, and the rest of its pipeline.
     pub(crate) fn fail(&mut self, pending: &PendingRequest, error: Error) {
-        let error = match pending.kind {
-            _ if pending.request == INTERNAL => return,
-            _ if error.may_be_done() => error,
-            // With `retry_writes`, a write can fail while waiting to be retried.
-            _ if pending.may_have_run && !pending.is_idempotent => Error::Resent(Box::new(error)),
-            RequestKind::Pipeline {
-                is_partly_done: true, ..
-            } => Error::Pipeline(Box::new(error)),
-            _ => error,
-        };
-        self.push(Queued::Failed(pending.request, error));
+        if pending.request != INTERNAL {
+            self.push(Queued::Failed(pending.request, self.effects.widen(pending, error)));
+        }
     }
 
     /// Emits an event if its level is enabled. `build` does not run while events are off.

@@ -7,7 +7,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::command_queue::{INTERNAL, PendingRequest, RequestKind};
+use super::command_queue::{INTERNAL, PendingRequest};
 use super::connection::Connection;
 use super::pending_outputs::{Outbox, Queued};
 use crate::cluster::Redirect;
@@ -59,11 +59,10 @@ impl Connection {
         });
         self.pop();
         let first = pending.pipeline()?;
-        let is_partly_done = self.held[0].pending.request != first;
         let rejections = || self.held.iter().filter_map(|held| held.rejection.as_ref());
         let can_repeat = match pending.binding {
             // `WAIT` is repeated only together with all the writes before it.
-            Binding::Connection => self.socket.writes.last_request < first,
+            Binding::Connection => self.socket.last_write < first,
             _ => rejection.is_some() || pending.is_idempotent,
         };
         if can_repeat && self.queue.first().and_then(PendingRequest::pipeline) == Some(first) {
@@ -75,11 +74,8 @@ impl Connection {
             self.release_held_replies(outbox);
             return None;
         }
-        let kind = RequestKind::Pipeline { first, is_partly_done };
         let wanted = self.held.drain(..).filter(|held| held.pending.request != INTERNAL);
-        let commands = wanted
-            .map(|held| (PendingRequest { kind, ..held.pending }, held.command))
-            .collect();
+        let commands = wanted.map(|held| (held.pending, held.command)).collect();
         Some(Retry {
             commands,
             must_reconnect,

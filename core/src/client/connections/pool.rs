@@ -56,6 +56,8 @@ pub(crate) struct Connections {
     pub(crate) was_connected: bool,
     /// Whether a handshake for the callers' commands has ever found a primary.
     pub(crate) has_seen_primary: bool,
+    /// Whether a server has ever accepted a write.
+    pub(crate) has_written: bool,
     /// The idle time after which a connection is checked before its next command.
     health_check_ms: u64,
 }
@@ -95,6 +97,7 @@ impl Connections {
             max_bytes: 0,
             was_connected: false,
             has_seen_primary: false,
+            has_written: false,
             health_check_ms: config.health_check_ms,
         }
     }
@@ -169,13 +172,23 @@ impl Connections {
         let purpose = Purpose::Node { is_dedicated };
         if is_dedicated {
             let free = self.find(|other| other.purpose == purpose && other.is_idle() && other.address == node);
-            return free.unwrap_or_else(|| self.add(purpose, node));
+            let index = free.unwrap_or_else(|| self.add(purpose, node));
+            self.all[index].is_for_wait = false;
+            return index;
         }
         self.existing_node(&node, is_reader).unwrap_or_else(|| {
             let index = self.add(purpose, node.clone());
             self.nodes[usize::from(is_reader)].insert(node, index);
             index
         })
+    }
+
+    /// Returns the connection to a node that a pipeline with `WAIT` keeps for itself.
+    pub(crate) fn reserved_node(&mut self, node: Address, pipeline: u64) -> usize {
+        let reserved = self.find(|other| other.reserved_by == Some(pipeline) && other.address == node);
+        let index = reserved.unwrap_or_else(|| self.node(node, false, true));
+        (self.all[index].reserved_by, self.all[index].is_for_wait) = (Some(pipeline), true);
+        index
     }
 
     pub(crate) fn existing_node(&self, node: &Address, is_reader: bool) -> Option<usize> {
@@ -207,28 +220,6 @@ impl Connections {
         self.shared = self.existing_or_new(None, Purpose::Shared);
         self.all[self.shared].retries = retries;
         self.shared
-    }
-
-    /// Leaves a shared connection to the command that blocks it. An idle or a new one takes its place and its unsent
-    /// commands.
-    pub(crate) fn detach(&mut self, index: usize, now: u64) {
-        let (purpose, address) = (self.all[index].purpose, self.all[index].address.clone());
-        let idle = self.idle_to(&address);
-        let next = idle.unwrap_or_else(|| self.add(purpose, address.clone()));
-        self.all[index].purpose = if self.is_cluster {
-            self.nodes[0].insert(address, next);
-            Purpose::Node { is_dedicated: true }
-        } else {
-            self.shared = next;
-            Purpose::Dedicated
-        };
-        // It must not time out as idle before the next one is there to take over the record of its writes.
-        self.all[index].last_activity = now;
-        self.all[next].purpose = purpose;
-        self.all[next].retries = core::mem::take(&mut self.all[index].retries);
-        for (pending, bytes) in self.all[index].queue.take_unsent() {
-            self.push(next, pending, now, |buffer| buffer.extend(bytes));
-        }
     }
 
     // ---- commands
@@ -529,28 +520,5 @@ mod tests {
             cx.connections.grow_if_slow(0, cx.config, now);
             assert_eq!(cx.connections.next_admitted(cx.config, now), admitted);
         }
-    }
-
-    #[test]
-    fn the_commands_behind_a_fence_move_to_an_idle_connection() {
-        let mut fixture = Fixture::new("redis://a");
-        let idle = fixture.open(Purpose::Dedicated);
-        for (id, command) in (1..).zip(["WAIT 1 0", "GET a", "GET b"]) {
-            let (pending, argv) = request(id, command);
-            fixture.cx().push(
-                0,
-                PendingRequest {
-                    is_fence: id == 1,
-                    ..pending
-                },
-                &argv,
-            );
-        }
-        assert_eq!(fixture.send(0), "WAIT 1 0");
-        fixture.connections.detach(0, 0);
-        assert_eq!(
-            (fixture.connections.shared(), &*fixture.send(idle)),
-            (idle, "GET a GET b")
-        );
     }
 }

@@ -8,8 +8,6 @@ use crate::resp::View;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ServerId {
     pub(crate) is_requested: bool,
-    /// Whether `run_id` is final: the server has answered, or cannot be asked.
-    pub(crate) is_settled: bool,
     pub(crate) run_id: Option<Vec<u8>>,
 }
 
@@ -22,7 +20,6 @@ impl ServerId {
     /// Reads the reply to `INFO server`.
     pub(crate) fn replied(&mut self, reply: &View<'_>) {
         let mut lines = reply.as_bytes().unwrap_or_default().split(|byte| *byte == b'\n');
-        self.is_settled = true;
         self.run_id = lines.find_map(|line| line.strip_prefix(b"run_id:")).map(<[u8]>::to_vec);
     }
 }

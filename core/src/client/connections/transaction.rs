@@ -1,5 +1,6 @@
 //! Derives a transaction's outcome from the replies between `MULTI` and `EXEC`.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -50,8 +51,8 @@ pub(crate) enum Outcome {
     Replied,
     /// The transaction was discarded. This reply adds the reason.
     Aborted(Value),
-    /// `MULTI` failed, and commands ran one by one.
-    NotAtomic(Error),
+    /// `MULTI` failed and commands ran one by one, or the keys of a `WAIT` have moved.
+    Failed(Error),
 }
 
 impl QueuedReplies {
@@ -69,10 +70,16 @@ impl QueuedReplies {
         let Some(first_error) = &self.first_error else {
             return Outcome::Replied;
         };
+        if matches!(name, "wait" | "waitaof") {
+            let error = String::from_utf8_lossy(first_error);
+            return Outcome::Failed(Error::Unconfirmed(format!(
+                "EXISTS does not show their keys on this node: {error}"
+            )));
+        }
         // A cluster session sends its `MULTI` together with the next command.
         let has_run = self.has_run || (!matches!(name, "" | "exec") && !last.is_error());
         if has_run && !self.has_queued {
-            return Outcome::NotAtomic(Error::NotAtomic(String::from_utf8_lossy(first_error).into_owned()));
+            return Outcome::Failed(Error::NotAtomic(String::from_utf8_lossy(first_error).into_owned()));
         }
         match error_text(last).filter(|text| text.starts_with(b"EXECABORT")) {
             Some(text) => Outcome::Aborted(Value::SimpleError(

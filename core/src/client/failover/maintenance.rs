@@ -205,7 +205,7 @@ mod tests {
             assert_eq!(fixture.connections[0].queue.next_deadline(), Some(deadline.max(1_000)));
         }
         assert_eq!(
-            [999, 1_000].map(|now| fixture.connections[0].queue.expire(now).len()),
+            [999, 1_000].map(|now| fixture.connections[0].queue.expire(now, false).len()),
             [0, 1]
         );
     }

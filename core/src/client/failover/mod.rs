@@ -6,4 +6,5 @@
 pub(super) mod election;
 pub(super) mod maintenance;
 pub(super) mod outages;
+pub(super) mod role_check;
 pub(super) mod sentinel;

@@ -1,7 +1,7 @@
 //! Sentinel support: discovery queries the sentinels over its own connections, and hands over a socket to the master.
 //!
-//! The client listens to two sentinels for `+switch-master` and `+promoted-slave`, and to up to five while the master
-//! fails. Those events only prompt a lookup: a write goes to a server once a sentinel names it.
+//! The client listens to every sentinel, because any of them may lead a failover. It holds writes from the leader's
+//! election on. The other events only prompt a lookup: a write goes to a server once the sentinels name it.
 
 use alloc::collections::BTreeMap;
 use alloc::format;

@@ -96,6 +96,7 @@ impl Client {
         let link = self
             .connections
             .connect(index, self.now.saturating_add(self.config.connect_timeout_ms));
+        self.connections[index].socket.requested_at = self.now;
         let connection = &self.connections[index];
         let moved = self.maintenance.endpoint(&connection.address, self.now);
         let endpoint = Endpoint::of(connection, self.config_of(index), moved);
@@ -108,8 +109,13 @@ impl Client {
     /// abandoned.
     pub(super) fn feed_discovery<T>(&mut self, input: impl FnOnce(&mut Sentinels, &mut Context<'_>) -> T) {
         if let Some(sentinels) = &mut self.sentinels {
+            let was_failing_over = sentinels.discovery.is_failing_over();
             input(sentinels, &mut context!(self));
+            let releases_writes = was_failing_over && !sentinels.discovery.is_failing_over();
             self.poll_discovery();
+            if releases_writes {
+                (0..self.connections.len()).for_each(|index| self.connections.schedule(index));
+            }
         }
     }
 
@@ -137,8 +143,7 @@ impl Client {
         // The sentinels know the master, so the settings are right, and a failover may bring a server that answers.
         let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
             && !is_final
-            && !self.provider.is_unanswered
-            && !matches!(self.connections[index].purpose, Purpose::Session(_));
+            && !self.provider.is_unanswered;
         let error = sentinels.take_error(failure);
         if matches!(error, Error::Refused { .. }) {
             self.subscriptions

@@ -16,13 +16,14 @@ use crate::client::context::context;
 use crate::client::reports::error::Error;
 use crate::client::subscriptions::resubscribe;
 use crate::cluster::Address;
+use crate::command::Binding;
 
 impl Client {
     /// Fails a request with an error.
     pub(super) fn fail(&mut self, pending: &PendingRequest, error: Error) {
         match (pending.kind, &mut self.cache) {
             (RequestKind::Ttl(read), Some(cache)) => cache.cancel(read),
-            (RequestKind::Wait(send), _) => self.waits.send_failed(send, &error),
+            (RequestKind::Wait(request), _) => self.end_wait(request, Err(error)),
             _ => self.outbox.fail(pending, error),
         }
     }
@@ -118,15 +119,11 @@ impl Client {
         connection.failures = connection.failures.saturating_add(1);
         connection.is_owner_known = false;
         let (failures, is_retired) = (connection.failures.max(connection.peer_closes), connection.is_retired);
-        let tries_other_node = self
-            .cluster
-            .as_ref()
-            .is_some_and(|it| it.has_other_node_for(connection));
-        if !tries_other_node {
-            self.fail_lost_requests(index, will_reconnect, error);
-        }
+        // A session that has sent nothing waits for its server, as any command does.
+        let ends_session = connection.session().is_some() && (connection.has_sent || !will_reconnect);
+        self.fail_lost_requests(index, will_reconnect, ends_session, error);
         match self.connections[index].purpose {
-            Purpose::Session(_) if !tries_other_node => self.sessions.interrupt(&mut context!(self), index),
+            Purpose::Session(_) if ends_session => self.sessions.interrupt(&mut context!(self), index),
             Purpose::Subscriptions | Purpose::NodeEvents => resubscribe(&mut context!(self), index, was_established),
             Purpose::Shared | Purpose::Reader if was_established => self.isolate_first_read(index),
             Purpose::Dedicated if was_established && old.is_closed && old.pong_end == Some(old.decoder.offset()) => {
@@ -194,7 +191,6 @@ impl Client {
     /// Resets a connection's socket, and drops the cache entries that depended on it. Returns the old socket.
     fn discard_socket(&mut self, index: usize) -> Socket {
         self.outbox.record_disconnect(&mut self.connections[index]);
-        self.waits.socket_closed(&mut self.connections, index);
         let old = self.connections.take_socket(index);
         if let (Some(link), Some(cache)) = (old.link, &mut self.cache) {
             let dropped = cache.disconnected(link);
@@ -205,51 +201,34 @@ impl Client {
         old
     }
 
-    fn fail_lost_requests(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
+    fn fail_lost_requests(&mut self, index: usize, will_reconnect: bool, ends_session: bool, error: Option<&Error>) {
         self.connections[index].release_held_replies(&mut self.outbox);
         let connection = &mut self.connections[index];
-        let is_session = matches!(connection.purpose, Purpose::Session(_));
-        let keeps_requests = will_reconnect && !is_session && !connection.is_retired;
-        let is_for_wait = connection.is_for_wait && connection.requests().next().is_some();
+        let keeps_requests = will_reconnect && !ends_session && !connection.is_retired;
         let stays = |pending: &PendingRequest, was_sent: bool| {
-            let is_barrier = is_for_wait && matches!(pending.kind, RequestKind::Barrier(_));
-            let can_stay = keeps_requests && (pending.request != INTERNAL || is_barrier);
-            can_stay && (!was_sent || pending.survives_loss(&self.config))
+            keeps_requests && pending.request != INTERNAL && (!was_sent || pending.survives_loss(&self.config))
         };
+        // The commands of a session's transaction share the outcome of its `EXEC`.
+        let is_harmless = ends_session && connection.queue.summarize_sent(|pending| pending.has_effect).1 == 0;
+        connection.has_written |= ends_session && !is_harmless;
         let (first, count) = connection.queue.summarize_sent(|pending| stays(pending, true));
         let lost = connection.queue.rewind(stays);
         let (address, cause) = (connection.address.clone(), connection.last_failure.clone());
         let was_established = connection.is_established();
         self.outbox.record_retry(&address, first, count, cause.as_deref());
         for (pending, was_sent) in lost {
-            if let RequestKind::Wait(send) = pending.kind
-                && will_reconnect
-                && !was_sent
-            {
-                self.retry_wait(send, &address, cause.as_deref());
-                continue;
-            }
             let address = address.clone();
             let error = match error {
-                // A `WATCH` has no effect beyond its connection.
-                _ if was_sent && pending.name == "watch" => Error::SessionLost(address),
+                _ if was_sent && is_harmless && pending.binding != Binding::Connection => Error::SessionLost(address),
                 _ if was_sent => Error::unknown(pending.name, address),
-                _ if is_session && will_reconnect => {
+                _ if ends_session && will_reconnect => {
                     let cause = if was_established { None } else { cause.clone() };
                     Error::SessionLost(address).with_cause(cause)
                 }
                 Some(error) => error.clone(),
                 None => Error::Unreachable(address).with_cause(cause.clone()),
             };
-            self.fail(&pending, error);
-        }
-    }
-
-    /// Lets the callers of a `WAIT` that was not written wait for their server, unless they are to fail fast.
-    fn retry_wait(&mut self, send: u64, server: &Address, cause: Option<&str>) {
-        match self.node_outage(server) {
-            Some(error) => self.waits.send_failed(send, &error),
-            None => self.waits.retry(&context!(self), &mut self.random, send, server, cause),
+            self.fail(&pending, self.connections[index].ending(error));
         }
     }
 
@@ -258,11 +237,6 @@ impl Client {
         let connection = &self.connections[index];
         let Some(cluster) = &mut self.cluster else { return };
         cluster.topology.refusal = Some(error.clone());
-        for pending in connection.queue.iter() {
-            if let RequestKind::Wait(send) = pending.kind {
-                self.waits.send_failed(send, &error);
-            }
-        }
         // Other parts of a split command may have run, which only the router knows.
         let sends = connection
             .queue
@@ -271,8 +245,7 @@ impl Client {
         let requests = sends.filter_map(|send| cluster.request_of(send.request));
         for pending in requests.copied().collect::<Vec<_>>() {
             if cluster.cancel(pending.request).is_some() {
-                let error = cluster.pipeline_error(&pending, error.clone(), &self.connections);
-                cluster.fail(&pending, error, &mut self.outbox);
+                cluster.fail(&pending, error.clone(), &mut self.connections, &mut self.outbox);
             }
         }
     }
@@ -291,7 +264,7 @@ impl Client {
         if connection.is_retired || connection.is_dedicated() || !(is_member || connection.skips_hello) {
             self.connections.release(index);
         }
-        self.report_lost_sends(&address, lost, cause.as_deref());
+        self.report_lost_sends(&address, lost);
     }
 
     /// Moves the retryable sends off a node's silent connection.
@@ -303,28 +276,13 @@ impl Client {
             |send: u64| send == MAP_REQUEST || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
         let moved = queue.extract(|send, is_sent| !is_sent || can_resend(send.request));
         cluster.refresh(self.now);
-        self.report_lost_sends(
-            &address,
-            moved.into_iter().map(|(send, _)| (send, false)).collect(),
-            None,
-        );
+        self.report_lost_sends(&address, moved.into_iter().map(|(send, _)| (send, false)).collect());
     }
 
-    pub(super) fn report_lost_sends(
-        &mut self,
-        node: &Address,
-        sends: Vec<(PendingRequest, bool)>,
-        cause: Option<&str>,
-    ) {
+    pub(super) fn report_lost_sends(&mut self, node: &Address, sends: Vec<(PendingRequest, bool)>) {
         let mut has_lost_map = false;
         let mut resent = Vec::new();
         for (send, was_sent) in sends {
-            if let RequestKind::Wait(send) = send.kind
-                && !was_sent
-            {
-                self.retry_wait(send, node, cause);
-                continue;
-            }
             if !was_sent
                 && send.request != INTERNAL
                 && let Some(error) = self.node_outage(node)
@@ -333,7 +291,7 @@ impl Client {
             }
             match (send.request, &mut self.cluster) {
                 (MAP_REQUEST, _) => has_lost_map = true,
-                // Only a `WAIT` has callers to see this error, and it was sent.
+                // Only a `WAIT` has a caller to see this error.
                 (INTERNAL, _) | (_, None) => self.fail(&send, Error::unknown(send.name, node.clone())),
                 (id, Some(cluster)) => {
                     let name = cluster.lost(id, was_sent, &self.config, self.now);

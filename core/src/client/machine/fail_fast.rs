@@ -42,9 +42,8 @@ impl Client {
 
     /// Fails the callers' requests on all connections whose server is down.
     pub(super) fn fail_unreachable(&mut self) {
-        let stays = |pending: &PendingRequest| {
-            pending.request == INTERNAL && !matches!(pending.kind, RequestKind::Ttl(_) | RequestKind::Wait(_))
-        };
+        let stays =
+            |pending: &PendingRequest| pending.request == INTERNAL && !matches!(pending.kind, RequestKind::Ttl(_));
         for index in 0..self.connections.len() {
             let connection = &self.connections[index];
             if connection.is_established() || connection.queue.iter().all(stays) {
@@ -58,7 +57,7 @@ impl Client {
             let unsent = connection.queue.rewind(|pending, _| stays(pending));
             if let Purpose::Node { .. } = connection.purpose {
                 let node = connection.address.clone();
-                self.report_lost_sends(&node, unsent, None);
+                self.report_lost_sends(&node, unsent);
             } else {
                 unsent.iter().for_each(|(pending, _)| self.fail(pending, error.clone()));
                 self.sessions.interrupt(&mut context!(self), index);

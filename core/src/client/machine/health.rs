@@ -135,6 +135,29 @@ impl Client {
         }
     }
 
+    /// Asks a connection's server for its `run_id`, which later tells whether a health check has reached the same one.
+    pub(super) fn identify_before_send(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        // A proxy that may close the connection on `INFO` gives no ID.
+        let is_unidentified =
+            !connection.socket.server_id.is_requested && connection.socket.handshake.client_id.is_some();
+        if !is_unidentified || !connection.is_reusable() {
+            return;
+        }
+        if connection.is_dedicated() {
+            // A blocked command would hold it up.
+            let commands = connection.queue.take_unsent();
+            context!(self).request_server_id(index);
+            for (pending, bytes) in commands {
+                self.connections[index]
+                    .queue
+                    .push(pending, |buffer| buffer.extend(bytes));
+            }
+        } else if connection.queue.has_had_write {
+            context!(self).request_server_id(index);
+        }
+    }
+
     /// Sends `PING`, unless a connection waits for a reply anyway.
     pub(super) fn ping(&mut self, index: usize) {
         if self.connections[index].queue.is_empty() {

@@ -5,10 +5,12 @@ mod connect;
 mod disconnect;
 mod fail_fast;
 mod health;
+mod lookups;
 mod poll;
 mod prefixed;
 mod replies;
 mod routing;
+mod scripts;
 mod servers;
 mod sessions;
 mod submit;
@@ -25,20 +27,20 @@ use super::connections::pool::Connections;
 use super::failover::election::Election;
 use super::failover::maintenance::Maintenance;
 use super::failover::outages::Outages;
+use super::failover::role_check::RoleCheck;
 use super::failover::sentinel::Sentinels;
 use super::reports::error::Error;
 use super::reports::events::Level;
 use super::reports::stats::Stats;
 use super::requests::cache::Cache;
-use super::requests::scan::cluster::ClusterScans;
-use super::requests::scan::server::Scans;
+use super::requests::scan::Scans;
 use super::requests::table::Requests;
 use super::sessions::backlog::Backlog;
 use super::sessions::session::Sessions;
+use super::sessions::transactions::Transactions;
 use super::settings::config::Config;
 use super::timeouts::diagnosis::Survey;
 use super::timeouts::timers::LastChecks;
-use super::waits::shared::SharedWaits;
 use crate::client::credentials::Provider;
 use crate::client::subscriptions::Subscriptions;
 use crate::cluster::{Address, SlotMap};
@@ -61,20 +63,22 @@ pub struct Client {
     cluster: Option<Cluster>,
     subscriptions: Subscriptions,
     sessions: Sessions,
+    transactions: Transactions,
     backlog: Backlog,
-    waits: SharedWaits,
     /// `Some` exactly if `config.cache_bytes` is above 0.
     cache: Option<Cache>,
     scans: Scans,
-    cluster_scans: ClusterScans,
     provider: Provider,
     maintenance: Maintenance,
     survey: Survey,
     outages: Outages,
     election: Election,
+    role_check: RoleCheck,
     last_checks: LastChecks,
     /// Whether a tick is deferred until `poll` has read the buffered replies.
     is_tick_deferred: bool,
+    /// Whether the driver only waits for the pending requests.
+    is_closing: bool,
     outbox: Outbox,
     buffers: OutputBuffers,
 }
@@ -97,18 +101,19 @@ impl Client {
             cluster: Cluster::new(&config),
             subscriptions: Subscriptions::default(),
             sessions: Sessions::default(),
+            transactions: Transactions::default(),
             backlog: Backlog::new(&config),
-            waits: SharedWaits::default(),
             cache: (config.cache_bytes > 0).then(|| Cache::new(&config)),
             scans: Scans::default(),
-            cluster_scans: ClusterScans::default(),
             provider: Provider::default(),
             maintenance: Maintenance::default(),
             survey: Survey::default(),
             outages: Outages::default(),
             election: Election::default(),
+            role_check: RoleCheck::default(),
             last_checks: LastChecks::default(),
             is_tick_deferred: false,
+            is_closing: false,
             outbox: Outbox::default(),
             buffers: OutputBuffers::new(config.servers.first().clone()),
             config,
@@ -124,14 +129,12 @@ impl Client {
         self.now = now;
         self.connections.was_connected |= previous.connections.was_connected;
         self.connections.has_seen_primary |= previous.connections.has_seen_primary;
-        self.waits.writes = previous.waits.writes.clone();
-        self.waits.writes.lose_up_to(
-            previous.waits.writes.latest(),
-            Error::Unconfirmed("their connections were closed".into()),
-        );
+        self.connections.has_written |= previous.connections.has_written;
         self.outbox.counters = previous.stats();
         self.scans.inherit(&previous.scans);
-        self.cluster_scans.inherit(&previous.cluster_scans);
+        if let (Some(cluster), Some(previous)) = (&mut self.cluster, &previous.cluster) {
+            cluster.routed.router_mut().inherit_cursors(previous.routed.router());
+        }
         if let (Some(cluster), Some(map)) = (&mut self.cluster, previous.map().filter(|map| !map.nodes().is_empty())) {
             cluster.routed.router_mut().topology(map.clone(), now);
             self.poll_router();
@@ -208,6 +211,23 @@ impl Client {
         Ok(())
     }
 
+    /// Call this to close gracefully, and again after each round of polling. Returns whether the sockets can be closed.
+    ///
+    /// That is so once every command has got its reply or reached its deadline, apart from those that block without a
+    /// limit.
+    pub fn wind_down(&mut self) -> bool {
+        self.is_closing = true;
+        let direct = self
+            .connections
+            .iter()
+            .filter(|it| !it.is_subscriber())
+            .flat_map(Connection::requests);
+        let routed = self.cluster.iter().flat_map(Cluster::requests);
+        let mut requests = direct.chain(routed).chain(self.backlog.requests());
+        requests.all(|pending| pending.may_block && pending.deadline == u64::MAX)
+            && self.outbox.count_outcomes() + self.requests.lookups.count_requests() == 0
+    }
+
     /// Sets the timeout in milliseconds of the requests that are submitted from now on. It includes the time for which
     /// a command blocks. With `None`, [`Config::timeout_ms`] applies again.
     ///
@@ -270,17 +290,16 @@ impl Client {
             .filter(|other| !matches!(other.purpose, Purpose::Node { .. }));
         let queued: usize = others.map(|connection| connection.queue.waiting()).sum();
         (queued + self.backlog.bytes() + self.cluster.as_ref().map_or(0, Cluster::waiting))
-            .saturating_add(self.requests.references.bytes)
+            .saturating_add(self.requests.references.bytes + self.requests.lookups.bytes)
     }
 
     /// Returns the current statistics. The cost grows with the number of requests in flight.
     pub fn stats(&self) -> Stats {
         let established = self.connections.iter().filter(|other| other.is_established());
         let in_flight = self.connections.iter().flat_map(Connection::requests).count()
-            + self.waits.len()
             + self.backlog.count_requests()
+            + self.requests.lookups.count_requests()
             + self.cluster.as_ref().map_or(0, |cluster| cluster.count_requests())
-            + self.cluster_scans.count_delayed()
             + self.outbox.count_outcomes();
         let mut stats = Stats {
             connections: established.count() as u64,

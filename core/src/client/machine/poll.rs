@@ -16,9 +16,9 @@ use crate::client::reports::events::Event;
 use crate::client::reports::output::Output;
 use crate::client::requests::large_values::LARGE_VALUE;
 use crate::client::requests::nodes::list_nodes;
+use crate::client::sessions::transactions::Absorbed;
 use crate::cluster::Address;
-use crate::command::CommandTraits;
-use crate::resp::{Decoder, View, with_slices};
+use crate::resp::{Decoder, View};
 
 /// The data that the last output borrows.
 #[derive(Clone, Debug)]
@@ -43,7 +43,7 @@ impl OutputBuffers {
         }
     }
 
-    fn decode(&mut self, reply: &[u8]) -> Option<View<'_>> {
+    pub(super) fn decode(&mut self, reply: &[u8]) -> Option<View<'_>> {
         self.decoder.reset();
         self.decoder.feed(reply);
         self.decoder.poll().ok()?
@@ -55,10 +55,20 @@ impl Client {
     pub fn poll(&mut self) -> Option<Output<'_>> {
         loop {
             if let Some(queued) = self.outbox.pop() {
-                if matches!(&queued, Queued::Reply(request, reply) if self.resend_script(*request, reply)) {
+                if matches!(&queued, Queued::Reply(request, reply) if self.resend_script(*request, reply))
+                    || self.ends_repeated_release(&queued)
+                    || self.ends_lookup(&queued)
+                {
                     continue;
                 }
-                return self.borrow_as_output(queued);
+                match self.transactions.absorb(queued) {
+                    Absorbed::Output(queued) => return self.borrow_as_output(queued),
+                    Absorbed::Problem { session, exec } => {
+                        self.sessions.interrupt_before(&mut context!(self), session, exec);
+                    }
+                    Absorbed::Nothing => {}
+                }
+                continue;
             }
             let Some(index) = self.connections.first_scheduled() else {
                 if self.is_tick_deferred {
@@ -91,6 +101,7 @@ impl Client {
                         }
                     }
                     self.requests.references.remove(request);
+                    self.outbox.effects.end(request);
                     self.outbox.counters.replies += 1;
                     return Some(Output::Done { request, reply });
                 }
@@ -125,18 +136,16 @@ impl Client {
 
     /// Lets requests go on that have waited for others. Returns whether there is more to poll.
     fn resume(&mut self) -> bool {
+        if !self.requests.lookups.wanted.is_empty() {
+            self.send_lookups();
+        }
         let has_resumed = self.resume_broadcast() || self.resume_pipeline();
         if !self.outages.is_empty() {
             self.fail_unreachable();
         }
         self.poll_router();
         self.subscriptions.advance(&mut context!(self));
-        self.waits.writes.recover(&mut self.connections);
-        if !self.waits.is_idle()
-            && let Some(index) = self.waits.advance(&mut context!(self))
-        {
-            self.close(index);
-        }
+        self.free_reserved();
         while let Some((index, admission)) = self.connections.next_admitted(&self.config, self.now) {
             self.admitted(index, admission);
         }
@@ -145,7 +154,7 @@ impl Client {
 
     /// Returns whether a request's caller may get something other than the server's reply.
     fn may_replace_reply(&self, request: u64) -> bool {
-        self.scans.contains(request) || self.requests.may_replace_reply(request)
+        self.scans.contains(request) || self.transactions.contains(request) || self.requests.may_replace_reply(request)
     }
 
     fn borrow_as_output(&mut self, queued: Queued) -> Option<Output<'_>> {
@@ -156,11 +165,6 @@ impl Client {
                 Output::Connect { link, address, tls }
             }
             Queued::Reply(request, reply) => {
-                if let Some(wait) = self.requests.leading_waits.remove(&request)
-                    && let Err(error) = self.waits.writes.check_reply(wait)
-                {
-                    return self.borrow_as_output(Queued::Failed(request, error));
-                }
                 let reply = self.buffers.decode(&reply)?;
                 let mut changed = match self.requests.node_lists.remove(&request) {
                     Some(list) => Some(list_nodes(&reply, list, self.cluster.is_some())),
@@ -174,8 +178,8 @@ impl Client {
                     self.buffers.decode(&encoded(&changed));
                 }
                 let reply = self.buffers.decoder.last().next()?;
-                self.cluster_scans.forget(request);
                 self.requests.references.remove(request);
+                self.outbox.effects.end(request);
                 if let Some(cache) = &mut self.cache {
                     cache.cancel(request);
                 }
@@ -207,28 +211,29 @@ impl Client {
         })
     }
 
-    /// Sends a script's source if the encoded `reply` says that the server lacks it. Returns whether it did.
-    fn resend_script(&mut self, request: u64, reply: &[u8]) -> bool {
-        let Some((pending, argv)) = self.requests.scripts.replied(request, reply) else {
+    /// Repeats a lock's release that has got no answer. Returns whether the output is for no caller.
+    fn ends_repeated_release(&mut self, output: &Queued) -> bool {
+        let (Queued::Reply(request, _) | Queued::Failed(request, _)) = output else {
             return false;
         };
-        let result = with_slices(&argv, |argv| {
-            let traits = CommandTraits::of(argv);
-            self.dispatch(pending.with_traits(&traits), &traits, argv, None)
-        });
-        if let Err(error) = result {
-            self.fail(&pending, error);
+        let Some(release) = self.requests.releases.remove(*request) else {
+            return false;
+        };
+        // After any other failure, the next attempt would fail at once too.
+        if !self.is_closing
+            && matches!(output, Queued::Failed(_, error) if matches!(error.code(), "timed_out" | "unknown_outcome"))
+        {
+            self.repeat_release(&release.argv);
         }
-        self.poll_router();
-        true
+        release.is_repeated
     }
 
     /// Drops the state that is kept for the reply to a request that ends without one.
     pub(super) fn forget(&mut self, request: u64) {
         self.sessions.abandon_broadcast(&mut context!(self), request);
         self.requests.forget(request);
+        self.outbox.effects.end(request);
         self.scans.forget(request);
-        self.cluster_scans.forget(request);
         if let Some(cache) = &mut self.cache {
             cache.cancel(request);
         }
@@ -273,6 +278,7 @@ impl Client {
         connection.last_received = now;
         connection.pop();
         self.requests.references.remove(request);
+        self.outbox.effects.end(request);
         self.outbox.counters.replies += 1;
         self.connections.schedule(index);
         Some(request)
@@ -286,7 +292,7 @@ impl Client {
             (Purpose::Node { .. }, Some(cluster)) => {
                 cluster.pipelines.is_in_order()
                     && !cluster.routed.router().is_split(first.request)
-                    && !self.is_scanning()
+                    && self.scans.is_empty()
             }
             (Purpose::Shared | Purpose::Reader | Purpose::Dedicated | Purpose::Session(_) | Purpose::Direct, _) => true,
             _ => false,

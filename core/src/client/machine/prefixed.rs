@@ -19,7 +19,7 @@ impl Client {
         let first = self.requests.next_ids(0).start;
         let changed: Result<Vec<_>, _> = commands
             .iter()
-            .map(|argv| prefix.apply(&slices(argv.as_ref())))
+            .map(|argv| prefix.apply(&slices(argv.as_ref()), &self.requests.lookups.learned))
             .collect();
         let result = changed.and_then(|changed| {
             let commands = Vec::from_iter(changed.iter().map(|argv| slices(argv)));

@@ -8,13 +8,13 @@ use super::servers::Sign;
 use crate::client::cluster::state::caller_request;
 use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
 use crate::client::connections::connection::{Purpose, State};
+use crate::client::connections::handshake::is_master;
 use crate::client::connections::pending_outputs::Queued;
 use crate::client::connections::pipeline_order::Retry;
 use crate::client::connections::transaction::{Outcome, error_text, is_read_only, is_rejected_inside};
 use crate::client::context::context;
 use crate::client::reports::error::Error;
 use crate::client::subscriptions::{Received, move_subscription};
-use crate::client::waits::shared::replica_error;
 use crate::cluster::Redirect;
 
 /// The result of one step of [`Client::process`].
@@ -75,7 +75,7 @@ impl Client {
             self.handshake_replied(index);
             return Processed::Continue;
         }
-        let (is_error, is_null) = (reply.is_error(), reply.is_null());
+        let is_error = reply.is_error();
         match connection.purpose {
             Purpose::Discovery { link, .. } if !reply.is_push() => {
                 let reply = reply.to_value();
@@ -84,7 +84,7 @@ impl Client {
             Purpose::Subscriptions | Purpose::NodeEvents => {
                 match self.subscriptions.received(&mut context!(self), index) {
                     Received::Message => return Processed::Message,
-                    Received::Reply => return self.replied(index, is_error, is_null),
+                    Received::Reply => return self.replied(index, is_error),
                     Received::Other => self.handle_notice(index),
                 }
             }
@@ -94,7 +94,7 @@ impl Client {
                 }
                 self.handle_notice(index);
             }
-            _ => return self.replied(index, is_error, is_null),
+            _ => return self.replied(index, is_error),
         }
         self.poll_router();
         Processed::Continue
@@ -102,37 +102,30 @@ impl Client {
 
     /// Handles the decoder's last reply, which is a push, if it is a maintenance notice.
     pub(super) fn handle_notice(&mut self, index: usize) {
-        let before = self.maintenance.min_deadline();
         self.maintenance.pushed(&mut context!(self), index);
-        if self.maintenance.min_deadline() > before {
-            self.waits.extend_deadlines(self.maintenance.min_deadline());
-        }
     }
 
     fn send(&mut self, index: usize) -> Processed {
         if !self.connections[index].queue.has_unsent() {
             return Processed::Idle;
         }
-        self.waits.writes.before_send(&mut context!(self), index);
+        self.identify_before_send(index);
+        if !self.requests.scripts.batched.is_empty() {
+            self.load_scripts(index);
+        }
         let connection = &mut self.connections[index];
-        let range = connection.queue.send();
+        let is_held =
+            self.sentinels.as_ref().is_some_and(|it| it.discovery.is_failing_over()) && connection.needs_primary();
+        let range = connection.queue.send(is_held);
         if range.is_empty() {
             return Processed::Idle;
         }
-        if let (Some(cluster), Purpose::Node { .. }) = (&mut self.cluster, connection.purpose) {
-            cluster.record_sent(connection.queue.starting_at(range.start));
-        }
-        if self.requests.tracks_peers() {
+        connection.has_sent = true;
+        if self.requests.tracks_peers() || !self.outbox.effects.is_empty() {
             for pending in connection.queue.starting_at(range.start) {
-                if let RequestKind::Wait(send) = pending.kind {
-                    self.waits
-                        .callers(send)
-                        .for_each(|request| self.requests.sent(request, &connection.address));
-                }
-                self.requests.sent(
-                    caller_request(self.cluster.as_ref(), connection, pending).request,
-                    &connection.address,
-                );
+                let caller = caller_request(self.cluster.as_ref(), connection, pending);
+                self.outbox.effects.record(&caller, false);
+                self.requests.sent(caller.request, &connection.address);
             }
         }
         if !connection.queue.has_references {
@@ -143,26 +136,39 @@ impl Client {
         Processed::Continue
     }
 
-    /// Notes for `WAIT` that a connection's first command has run, if it writes.
+    /// Notes that a connection's first command has run, if it writes.
     #[inline]
     pub(super) fn record_write(&mut self, index: usize) {
         let connection = &mut self.connections[index];
-        let Some(first) = connection.queue.first().filter(|first| first.may_write) else {
+        let Some(first) = connection
+            .queue
+            .first()
+            .filter(|first| first.may_write && (!first.is_in_multi || first.name == "exec"))
+        else {
             return;
         };
-        self.waits.writes.record_reply(&mut connection.socket, first, self.now);
-        if let Some(cluster) = self.cluster.as_mut().filter(|cluster| cluster.pipelines.holds_back())
-            && let Some(links) = cluster
-                .pipelines
-                .written(&caller_request(Some(cluster), connection, first))
+        connection.socket.last_write = first.request;
+        let is_discarded = first.name == "exec"
+            && connection
+                .reply()
+                .is_some_and(|reply| reply.is_null() || reply.is_error());
+        connection.has_written |= !is_discarded;
+        if let (Some(cluster), Some(link), Some(_)) =
+            (&mut self.cluster, connection.socket.link, connection.reserved_by)
+            && let Some(&caller) = cluster.request_of(first.request)
+            && let Some(written) = cluster.pipelines.written(&caller)
         {
-            links.extend(connection.socket.link.filter(|link| !links.contains(link)));
+            written
+                .entry(link)
+                .or_default()
+                .extend(cluster.routed.router_mut().keys_of_send(first.request));
         }
+        self.connections.has_written = true;
     }
 
     /// Handles the decoder's last reply, which answers a command.
     #[inline(always)]
-    fn replied(&mut self, index: usize, is_error: bool, is_null: bool) -> Processed {
+    fn replied(&mut self, index: usize, is_error: bool) -> Processed {
         let connection = &mut self.connections[index];
         // An unsolicited reply is a line of `MONITOR`, or the error that a server sends before it closes.
         let Some(first) = connection.queue.first().filter(|first| connection.queue.is_sent(first)) else {
@@ -176,11 +182,12 @@ impl Client {
         let is_plain = !is_error && first.skip == 0 && !first.is_in_multi && connection.held.is_empty();
         if is_plain && first.request != INTERNAL && !matches!(connection.purpose, Purpose::Node { .. }) {
             let request = first.request;
-            // A blocking command that has timed out has written nothing.
-            if first.may_write && !(is_null && first.may_block) {
-                self.waits.writes.record_reply(&mut connection.socket, first, self.now);
-            }
+            let may_write = first.may_write;
             connection.pop();
+            if may_write {
+                (connection.socket.last_write, connection.has_written) = (request, true);
+                self.connections.has_written = true;
+            }
             return Processed::Reply(request);
         }
         let (first, socket) = (*first, &mut connection.socket);
@@ -189,20 +196,19 @@ impl Client {
         };
         if socket.queued.count < first.skip {
             socket.queued.push(&reply);
-            if let Purpose::Node { .. } = connection.purpose {
+            if matches!(connection.purpose, Purpose::Node { .. }) && first.request != INTERNAL {
                 let reply = reply.to_value();
                 self.pass_to_router(first.request, reply);
             }
             return Processed::Continue;
         }
-        // A script may fail after it has written.
-        if !is_error || (first.has_user_errors && socket.queued.redirect(&reply, true).is_none()) {
-            if first.skip > 0 {
-                let request = caller_request(self.cluster.as_ref(), connection, &first).request;
-                if let Some(wait) = self.requests.leading_waits.get_mut(&request) {
-                    wait.ran_on(&connection.socket.writes);
-                }
-            }
+        let is_rejected = is_error && socket.queued.redirect(&reply, first.has_user_errors).is_some();
+        if is_rejected {
+            self.outbox
+                .effects
+                .record(&caller_request(self.cluster.as_ref(), connection, &first), true);
+        } else {
+            // A script may fail after it has written.
             self.record_write(index);
         }
         if first.request == INTERNAL && self.internal_replied(index, first) {
@@ -219,25 +225,32 @@ impl Client {
             return false;
         };
         match (first.kind, &mut self.cache) {
-            (RequestKind::Ttl(read), Some(cache)) => cache.ttl_replied(read, socket.link, first.queued_at, &reply),
-            (RequestKind::ServerId, _) => self.scans.identified(&mut self.connections, index),
-            (RequestKind::Wait(send), _) => {
-                if replica_error(&reply).is_some() {
-                    self.learn(index, Sign::Demoted);
-                }
-                self.waits.replied(&mut context!(self), &mut self.random, index, send);
+            (RequestKind::Ttl(read), Some(cache)) => {
+                cache.ttl_replied(&mut context!(self), index, read, first.queued_at);
             }
-            (RequestKind::Barrier(latest), _) => socket.writes.barrier_replied(latest, error_text(&reply)),
-            (RequestKind::PassStart(scan), _) => self.cluster_scans.pass_started(&context!(self), index, scan),
+            (RequestKind::ServerId, _) => self.scans.identified(&mut self.connections, index),
+            (RequestKind::Wait(request), _) => {
+                let result = match socket.queued.outcome(&reply, first.name) {
+                    Outcome::Failed(error) => Err(error),
+                    _ => Ok(reply.to_value()),
+                };
+                self.end_wait(request, result);
+            }
             (RequestKind::Login, _) if reply.is_error() => {
                 let error = String::from_utf8_lossy(error_text(&reply).unwrap_or_default()).into_owned();
                 self.provider.login_refused(&mut context!(self), index, &error);
             }
+            (RequestKind::Role, _) => match is_master(&reply) {
+                Some(true) => self.learn(index, Sign::Ready),
+                Some(false) if self.connections.has_seen_primary => self.learn(index, Sign::Demoted),
+                _ => {}
+            },
             (RequestKind::Election, _) => {
                 if self.election.replied(&reply, self.now) {
                     self.query_map(index);
                 }
             }
+            (RequestKind::Load, _) => self.requests.scripts.load_error = reply.is_error().then(|| reply.raw().to_vec()),
             (RequestKind::Survey, _) => self.survey.replied(&mut context!(self), index),
             (RequestKind::Inquiry, _) => self.inquiry_replied(index, first.queued_at),
             (RequestKind::Ping, _) => {
@@ -281,6 +294,9 @@ impl Client {
         // If a retry is refused for good, its new connection has led to a replica too, and may stay.
         if redirect.is_replica_error() && first.tries < self.max_tries(index, &redirect).max(1) {
             self.learn(index, Sign::Demoted);
+        } else if connection.purpose == Purpose::Reader && redirect.prevents_reads() {
+            self.learn(index, Sign::Unreadable);
+            self.connections.drain(index);
         }
     }
 
@@ -299,7 +315,7 @@ impl Client {
             }),
         );
         let error = error_text(&reply).map(|text| String::from_utf8_lossy(text).into_owned());
-        if let Outcome::NotAtomic(error) = outcome {
+        if let Outcome::Failed(error) = outcome {
             self.sessions.command_failed(connection, &first);
             connection.pop();
             self.fail(&first, error);
@@ -309,6 +325,14 @@ impl Client {
             .as_ref()
             .is_some_and(|redirect| self.redirected(index, first, redirect))
         {
+            return Processed::Continue;
+        }
+        if redirect
+            .as_ref()
+            .is_some_and(|redirect| self.restarts_session(index, redirect))
+        {
+            let cause = redirect.map(|redirect| redirect.to_string());
+            self.restart_session(index, &first, cause);
             return Processed::Continue;
         }
         let rejection = redirect.filter(|redirect| {
@@ -405,10 +429,10 @@ impl Client {
 
     /// Returns whether the configured address leads to a replica, but has led to a primary. Without `HELLO`, only a write
     /// shows the latter.
-    fn has_lost_primary(&self, index: usize) -> bool {
+    pub(super) fn has_lost_primary(&self, index: usize) -> bool {
         match self.connections[index].socket.handshake.is_master {
             Some(is_master) => !is_master && self.connections.has_seen_primary,
-            None => self.waits.writes.latest() > 0,
+            None => self.connections.has_written,
         }
     }
 

@@ -20,7 +20,7 @@ impl Client {
     /// Submits a command to the router, unless its pipeline holds it back.
     pub(super) fn route_command<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> Result<(), Error> {
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
-        match cluster.pipelines.admit(pending, argv, cluster.routed.router()) {
+        match cluster.pipelines.admit(pending, argv) {
             true => self.route_admitted(pending, argv),
             false => {
                 self.connections.count_queued(command_size(argv));
@@ -30,11 +30,15 @@ impl Client {
     }
 
     fn route_admitted<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> Result<(), Error> {
-        if pending.binding == Binding::Connection {
-            with_slices(argv, |argv| self.waits.submit(&mut context!(self), pending, argv));
-            return Ok(());
-        }
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
+        if pending.binding == Binding::Connection {
+            let written = cluster.pipelines.written(&pending).cloned().unwrap_or_default();
+            return with_slices(argv, |argv| {
+                cluster
+                    .waits
+                    .submit(pending, argv, written, &mut self.connections, self.now)
+            });
+        }
         if let Some(index) = cluster.route(pending, argv, &mut self.connections, &self.config, self.now)? {
             self.open(index);
         }
@@ -54,11 +58,7 @@ impl Client {
 
     /// Routes one held-back command that can start now. Returns whether there was one.
     pub(super) fn resume_pipeline(&mut self) -> bool {
-        let Some(held) = self
-            .cluster
-            .as_mut()
-            .and_then(|cluster| cluster.pipelines.next(cluster.routed.router()))
-        else {
+        let Some(held) = self.cluster.as_mut().and_then(|cluster| cluster.pipelines.next()) else {
             return false;
         };
         if let Err(error) = self.route_admitted(held.pending, &held.argv) {
@@ -69,8 +69,33 @@ impl Client {
 
     pub(super) fn fail_routed(&mut self, pending: &PendingRequest, error: Error) {
         if let Some(cluster) = &mut self.cluster {
-            let error = cluster.pipeline_error(pending, error, &self.connections);
-            cluster.fail(pending, error, &mut self.outbox);
+            cluster.fail(pending, error, &mut self.connections, &mut self.outbox);
+        }
+    }
+
+    /// Handles the end of one node's part of a `WAIT`.
+    pub(super) fn end_wait(&mut self, request: u64, result: Result<Value, Error>) {
+        let Some(cluster) = &mut self.cluster else { return };
+        let Some(result) = result.map(|reply| cluster.waits.replied(request, reply)).transpose() else {
+            return;
+        };
+        match (cluster.cancel(request), result) {
+            (Some(_), Ok(reply)) => self.outbox.push(Queued::reply(request, &reply)),
+            (Some(pending), Err(error)) => self.fail_routed(&pending, error),
+            (None, _) => {}
+        }
+    }
+
+    /// Frees the connections of the pipelines with `WAIT` that have ended. One that is still blocked is closed.
+    #[inline]
+    pub(super) fn free_reserved(&mut self) {
+        while let Some(pipeline) = self.cluster.as_mut().and_then(|cluster| cluster.pipelines.ended.pop()) {
+            for index in self.connections.indexes(|other| other.reserved_by == Some(pipeline)) {
+                self.connections[index].reserved_by = None;
+                if !self.connections[index].queue.is_empty() {
+                    self.close(index);
+                }
+            }
         }
     }
 
@@ -83,14 +108,8 @@ impl Client {
 
     /// Cancels a request that is in no connection's queue. Returns whether it was found.
     pub(super) fn cancel_routed(&mut self, request: u64) -> bool {
-        let wait = self.waits.cancel(request);
-        let Some(cluster) = &mut self.cluster else {
-            return wait.is_some();
-        };
-        wait.inspect(|pending| cluster.pipelines.finished(pending)).is_some()
-            || cluster.cancel(request).is_some()
-            || cluster.pipelines.cancel(request)
-            || self.cluster_scans.cancel(request)
+        let Some(cluster) = &mut self.cluster else { return false };
+        cluster.cancel(request).is_some() || cluster.pipelines.cancel(request)
     }
 
     pub(super) fn tick_router(&mut self) {
@@ -99,7 +118,6 @@ impl Client {
         if cluster.topology.take_due_refresh(&self.config, self.now) {
             cluster.refresh(self.now);
         }
-        self.outbox.extend(self.cluster_scans.take_due_pages(self.now));
         if cluster.topology.is_node_overdue(self.now) {
             self.query_next_node();
         }
@@ -129,15 +147,17 @@ impl Client {
                     .copied()
                     .unwrap_or(PendingRequest::internal(RequestKind::Command));
                 let request = caller.request;
-                let index = self
-                    .connections
-                    .node(node, readonly, cluster.routed.router().is_blocking(id));
+                let index = match caller.waiting_pipeline() {
+                    Some(pipeline) => self.connections.reserved_node(node, pipeline),
+                    None => self
+                        .connections
+                        .node(node, readonly, cluster.routed.router().is_blocking(id)),
+                };
                 let pending = PendingRequest {
                     skip: replies.saturating_sub(1),
                     ..caller.as_send(id)
                 };
                 self.identify_server_for(index, request);
-                self.cluster_scans.begin_pass(&mut context!(self), index, request);
                 self.push_bytes(index, pending, &bytes);
                 self.request_ttl(index, request);
             }
@@ -209,7 +229,7 @@ impl Client {
             cluster.routed.limit_outage(send, true, &self.config, self.now);
         }
         connection.pop();
-        let is_fast_path = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
+        let is_fast_path = !is_error && cluster.pipelines.is_in_order() && self.scans.is_empty();
         if let Some(redirect) = &redirect {
             self.rejected(index, send, redirect);
         }
@@ -261,22 +281,15 @@ impl Client {
         };
         self.scans.answered(pending.request, &self.connections[index]);
         let replacement = match outcome {
-            Outcome::Replied
-                if !is_rejected && self.cluster_scans.replied(&mut context!(self), index, send, pending) =>
-            {
-                return true;
-            }
             Outcome::Aborted(reply) => reply,
-            Outcome::NotAtomic(error) => {
+            Outcome::Failed(error) => {
                 self.cancel_routed(pending.request);
                 self.fail(&pending, error);
                 Value::Null
             }
-            Outcome::Replied => match self
-                .cluster
-                .as_mut()
-                .and_then(|cluster| cluster.check_order(&pending, send, is_rejected, &mut self.outbox))
-            {
+            Outcome::Replied => match self.cluster.as_mut().and_then(|cluster| {
+                cluster.check_order(&pending, send, is_rejected, &mut self.connections, &mut self.outbox)
+            }) {
                 Some(reply) => reply,
                 None => return false,
             },
@@ -372,7 +385,6 @@ impl Client {
         }
         replaced.iter().for_each(|node| self.node_replaced(node));
         for node in &gone {
-            self.waits.primary_replaced(&mut self.connections, node);
             self.connections.drain_node(node);
         }
         if !replaced.is_empty()

@@ -7,11 +7,11 @@ use alloc::string::String;
 
 use super::Client;
 use crate::client::cluster::state::caller_request;
-use crate::client::connections::command_queue::INTERNAL;
+use crate::client::connections::command_queue::{INTERNAL, RequestKind};
 use crate::client::connections::connection::{Connection, Purpose, State};
 use crate::client::context::context;
 use crate::client::failover::sentinel::millis;
-use crate::client::settings::config::SUSPECT_AFTER_MS;
+use crate::client::settings::config::{SUSPECT_AFTER_MS, Servers};
 use crate::client::timeouts::timers::GRACE_MS;
 use crate::cluster::Address;
 
@@ -25,7 +25,9 @@ pub(super) enum Sign<'a> {
     Silent(&'a str),
     /// The server has answered as a replica.
     Demoted,
-    /// The handshake has succeeded.
+    /// The server is a replica that cannot answer reads now.
+    Unreadable,
+    /// The handshake has succeeded, or the server has said again that it is a primary.
     Ready,
     /// The server has answered with `MOVED`, and named this node for this slot.
     Redirected(u16, &'a Address),
@@ -42,6 +44,7 @@ impl Client {
             Sign::Slow => self.look_for_successor(index),
             Sign::Silent(cause) => self.server_silent(index, cause),
             Sign::Demoted => self.server_demoted(index),
+            Sign::Unreadable => self.avoid_for_reads(index),
             Sign::Ready => self.server_ready(index),
             Sign::Redirected(slot, node) => self.slot_redirected(slot, node),
         }
@@ -55,7 +58,7 @@ impl Client {
         let has_choice =
             connection.purpose == Purpose::Subscriptions && connection.slot.is_none() && connection.failures == 0;
         // The router asks for a map when it learns of its lost sends. Its request for one must not cause the next.
-        let is_routed = !connection.has_callers() && connection.queue.shared_wait().is_none();
+        let is_routed = !connection.has_callers() && connection.reserved_by.is_none();
         if has_work && !has_choice && !is_routed {
             self.refresh_map();
         }
@@ -76,7 +79,16 @@ impl Client {
         self.election.suspect(&context!(self), &node);
     }
 
+    fn avoid_for_reads(&mut self, index: usize) {
+        if let (Some(sentinels), Some(link)) = (&mut self.sentinels, self.connections[index].socket.discovery_link) {
+            sentinels.discovery.avoid(link, millis(self.now));
+        }
+    }
+
     fn server_silent(&mut self, index: usize, cause: &str) {
+        if self.connections[index].purpose == Purpose::Reader {
+            self.avoid_for_reads(index);
+        }
         // Blocked connections are silent on purpose, so the health check speaks for them.
         if self.connections[index].purpose == Purpose::HealthCheck {
             let server = &self.connections[index].address;
@@ -97,16 +109,13 @@ impl Client {
         }
     }
 
-    /// Returns whether a connection is blocked, and has no write that is to be kept until its deadline.
+    /// Returns whether a connection is blocked for a caller.
     fn awaits_only_its_server(&self, connection: &Connection) -> bool {
         let requests = || {
             let all = connection.queue.iter();
             all.map(|pending| caller_request(self.cluster.as_ref(), connection, pending))
         };
-        let keeps_write =
-            connection.is_retired && requests().any(|it| it.request != INTERNAL && it.deadline < u64::MAX);
-        connection.is_blocked()
-            && requests().any(|it| it.may_block && (it.request != INTERNAL || (it.is_shared_wait() && !keeps_write)))
+        connection.is_blocked() && requests().any(|it| it.may_block && it.request != INTERNAL)
     }
 
     fn server_demoted(&mut self, index: usize) {
@@ -124,11 +133,18 @@ impl Client {
                     && other.is_established()
                     && other.address == connection.address)
         };
+        // A subscriber that was only asked for the role has no better place yet.
+        let was_refused = connection
+            .queue
+            .first()
+            .is_none_or(|first| first.kind != RequestKind::Role);
         for other in self.connections.indexes(is_affected) {
             match self.connections[other].purpose {
                 // Its caller gets the server's replies, and decides when it ends.
                 Purpose::Session(_) => self.connections[other].socket.is_outdated = true,
-                Purpose::Subscriptions if other != index => self.connections[other].socket.is_outdated = true,
+                Purpose::Subscriptions if other != index || !was_refused => {
+                    self.connections[other].socket.is_outdated = true;
+                }
                 _ => self.connections.drain(other),
             }
         }
@@ -140,7 +156,16 @@ impl Client {
     fn server_ready(&mut self, index: usize) {
         let connection = &self.connections[index];
         let is_master = connection.socket.handshake.is_master;
-        if !connection.needs_primary() || is_master == Some(false) {
+        let is_on_replica = is_master == Some(false)
+            && connection
+                .queue
+                .first()
+                .is_none_or(|first| first.kind != RequestKind::Role);
+        if connection.purpose == Purpose::Subscriptions && matches!(self.config.servers, Servers::One(_)) {
+            self.connections.has_seen_primary |= is_master == Some(true);
+            return;
+        }
+        if !connection.needs_primary() || is_on_replica {
             return;
         }
         self.connections.has_seen_primary |= is_master.is_some();

@@ -1,16 +1,21 @@
 //! The callers' inputs for sessions, and the backlog in which those may wait.
 
+use alloc::string::String;
 use alloc::vec::Vec;
+use core::iter::once;
 
 use super::Client;
+use super::scripts::shortened;
 use crate::client::connections::command_queue::{PendingRequest, RequestKind, command_size};
 use crate::client::connections::connection::{Purpose, State};
 use crate::client::context::context;
 use crate::client::reports::error::Error;
 use crate::client::requests::key_prefix::Submission;
+use crate::client::requests::lookups::Way;
 use crate::client::sessions::backlog::Caller;
 use crate::client::sessions::session::{Place, Route, with_command};
-use crate::client::waits::writes::is_needed_for_wait;
+use crate::client::settings::config::Servers;
+use crate::cluster::Redirect;
 use crate::command::{Binding, CommandTraits, Instead};
 use crate::resp::write_command;
 
@@ -21,7 +26,7 @@ impl Client {
     pub fn session(&mut self) -> u64 {
         let session = self.requests.new_id();
         if !self.backlog.takes(&self.connections, session) {
-            self.sessions.begin(&mut self.connections, session);
+            self.sessions.begin(&mut self.connections, session, self.now);
         }
         session
     }
@@ -30,26 +35,80 @@ impl Client {
     /// are allowed here. So is `MONITOR`, whose `Done` is followed by [`Monitored`](crate::client::Output::Monitored)
     /// outputs until the session ends. `now` is in milliseconds.
     ///
+    /// `WAIT` and `WAITAOF` may follow a write of the session, outside a transaction.
+    ///
     /// # Errors
     /// [`Error::UnknownSession`]; [`Error::SessionLost`] if the session's connection was lost; otherwise the same as
     /// for [`submit`](Self::submit).
     pub fn submit_in<A: AsRef<[u8]>>(&mut self, session: u64, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.must_hold(&[argv], now) {
+            return self.hold(Way::Session(session), &[argv]).map(|ids| ids.start);
+        }
         if self.requests.prefix.is_some() {
             return self.prefixed(&[argv], Submission::Session(session), |it, all| {
                 it.submit_in(session, &all[0], now)
             });
         }
-        self.now = now;
-        if !self.sessions.contains(session) && !self.backlog.has_session(session) {
-            return Err(Error::UnknownSession(session));
-        }
         let argv: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
-        let traits = CommandTraits::of(&argv);
+        let traits = self.requests.lookups.learned.traits(&argv);
         match traits.instead {
-            None => _ = self.check(&argv)?,
+            None => _ = self.check_after(&argv, true)?,
             Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
             Some((name, _)) => return Err(Error::changes_session(name)),
         }
+        self.accept_in(session, argv)
+    }
+
+    /// Submits a transaction in a session, and returns its request ID. Pass the commands without `MULTI` and `EXEC`.
+    /// They are sent together, once the server has accepted `MULTI`. The reply is that of `EXEC`, which is null if a
+    /// watched key has changed, or the error that has kept the transaction from running. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// The same as for [`submit_in`](Self::submit_in) and [`submit_transaction`](Self::submit_transaction).
+    pub fn submit_transaction_in<A: AsRef<[u8]>>(
+        &mut self,
+        session: u64,
+        commands: &[Vec<A>],
+        now: u64,
+    ) -> Result<u64, Error> {
+        if self.must_hold(commands, now) {
+            return self
+                .hold(Way::SessionTransaction(session), commands)
+                .map(|ids| ids.start);
+        }
+        let (scripts, indexes) = self.repeated_scripts(commands, true);
+        let queued = shortened(commands, &scripts, &indexes);
+        let all = Vec::from_iter(
+            once(Vec::from([&b"MULTI"[..]]))
+                .chain(queued)
+                .chain(once(Vec::from([&b"EXEC"[..]]))),
+        );
+        match self.requests.prefix {
+            Some(_) => self.prefixed(&all, Submission::Session(session), |it, all| {
+                it.accept_transaction_in(session, all)
+            }),
+            None => self.accept_transaction_in(session, &all),
+        }
+    }
+
+    fn accept_transaction_in(&mut self, session: u64, commands: &[Vec<&[u8]>]) -> Result<u64, Error> {
+        if self.sessions.is_in_multi(session) {
+            return Err(Error::changes_connection("multi", Instead::Transaction));
+        }
+        for argv in &commands[1..commands.len() - 1] {
+            self.check_queued(argv)?;
+        }
+        let requests = self.requests.next_ids(commands.len());
+        self.transactions.begin(session, requests.start..=requests.end - 1);
+        // Only the first can be refused, if the session is unknown or lost.
+        let result = commands
+            .iter()
+            .try_fold(0, |_, argv| self.accept_in(session, argv.clone()));
+        result.inspect_err(|_| self.transactions.withdraw(requests.end - 1))
+    }
+
+    fn accept_in(&mut self, session: u64, argv: Vec<&[u8]>) -> Result<u64, Error> {
+        let traits = self.requests.lookups.learned.traits(&argv);
         let pending = PendingRequest {
             is_idempotent: false,
             ..self.new_request(traits.waits.max_ms()).with_traits(&traits)
@@ -89,14 +148,17 @@ impl Client {
         }: Caller,
     ) {
         if !is_pipeline {
-            let index = self.sessions.begin(&mut self.connections, id);
+            let index = self.sessions.begin(&mut self.connections, id, self.now);
             if lacks_command {
                 self.sessions.interrupt(&mut context!(self), index);
             }
         }
         let Some((first, _)) = commands.first() else { return };
         self.connections.grow_if_slow(first.queued_at, &self.config, self.now);
-        let connection = is_pipeline.then(|| self.connection_for_wait());
+        let connection = match first.kind {
+            RequestKind::Pipeline(pipeline) => self.begin_pipeline(pipeline, true),
+            _ => None,
+        };
         for (pending, argv) in commands {
             let argv = Vec::from_iter(argv.iter().map(Vec::as_slice));
             let result = match is_pipeline {
@@ -110,7 +172,6 @@ impl Client {
     fn run_in(&mut self, session: u64, mut pending: PendingRequest, argv: Vec<&[u8]>) -> Result<(), Error> {
         match self.sessions.route(&context!(self), session, &pending, &argv)? {
             Route::Own => return self.send_in(session, pending, argv),
-            Route::SharedWait => self.waits.submit(&mut context!(self), pending, &argv),
             Route::Broadcast(index) => {
                 pending.kind = RequestKind::Broadcast;
                 pending.is_fence = true;
@@ -122,7 +183,7 @@ impl Client {
 
     /// Passes a session's next broadcast to the router. Returns whether there was one.
     pub(super) fn resume_broadcast(&mut self) -> bool {
-        let Some((mut pending, bytes)) = self.sessions.next_broadcast(&mut context!(self), &self.waits) else {
+        let Some((mut pending, bytes)) = self.sessions.next_broadcast(&mut context!(self)) else {
             return false;
         };
         pending.kind = RequestKind::Command;
@@ -136,12 +197,6 @@ impl Client {
     }
 
     fn send_in(&mut self, session: u64, mut pending: PendingRequest, argv: Vec<&[u8]>) -> Result<(), Error> {
-        if pending.binding == Binding::Connection
-            && let Some(index) = self.sessions.connection_before_writes(session)
-        {
-            let wait = self.waits.writes.check_session(&context!(self), index)?;
-            self.requests.leading_waits.insert(pending.request, wait);
-        }
         let Some(Place {
             index,
             position,
@@ -160,13 +215,48 @@ impl Client {
         if (begins_multi && self.scans.has_issued()) || (position.is_none() && pending.binding == Binding::Cursor) {
             self.scans.identify_server(&mut context!(self), index);
         }
-        if position.is_none() && pending.binding == Binding::Connection {
-            self.waits.writes.cover(&mut context!(self), index, false);
-        }
+        // After a refused `MULTI`, the commands behind it would run on their own.
+        pending.is_fence |= begins_multi && self.transactions.contains(pending.request);
         self.sessions
             .send(&mut context!(self), session, pending, follows_multi, &argv);
         self.open(index);
         Ok(())
+    }
+
+    /// Returns whether a rejection ends a connection's session, because a new one may succeed. That is so if a plain
+    /// command would be retried, and the session has written nothing.
+    pub(super) fn restarts_session(&self, index: usize, redirect: &Redirect) -> bool {
+        let connection = &self.connections[index];
+        let has_not_written = connection.session().is_some_and(|id| connection.socket.last_write < id);
+        has_not_written
+            && match redirect {
+                Redirect::ReadOnly => {
+                    !matches!(self.config.servers, Servers::One(_))
+                        || connection.socket.handshake.is_master == Some(true)
+                        || self.has_lost_primary(index)
+                }
+                Redirect::Loading
+                | Redirect::MasterDown
+                | Redirect::Unblocked
+                | Redirect::ClusterDown
+                | Redirect::TryAgain => true,
+                _ => false,
+            }
+    }
+
+    /// Ends a connection's session after the rejection of its `first` command, and lets the next sessions back off.
+    pub(super) fn restart_session(&mut self, index: usize, first: &PendingRequest, cause: Option<String>) {
+        let waited_ms = self.sessions.back_off(&self.config, &mut self.random, self.now);
+        let connection = &mut self.connections[index];
+        // A caller that starts again after `session_lost` must not do so for ever.
+        let error = match self.config.fail_fast || self.config.is_outage_too_long(waited_ms) {
+            true => Error::Unreachable(connection.address.clone()),
+            false => Error::SessionLost(connection.address.clone()),
+        };
+        let error = error.with_cause(cause);
+        connection.pop();
+        self.fail(first, error.clone());
+        self.sessions.end_with(&mut context!(self), index, &error);
     }
 
     /// Ends a session. Its keys are unwatched, its queued commands do not run, and its pending requests get no reply.
@@ -176,6 +266,10 @@ impl Client {
     /// [`Error::UnknownSession`] if the session is unknown or has already ended.
     pub fn end_session(&mut self, session: u64, now: u64) -> Result<(), Error> {
         self.now = now;
+        self.transactions.end_session(session);
+        self.requests
+            .lookups
+            .take(|call| matches!(call.way, Way::Session(id) | Way::SessionTransaction(id) if id == session));
         if self.backlog.has_session(session) {
             self.requests.forget(session);
             self.backlog.remove(session);
@@ -183,10 +277,7 @@ impl Client {
         }
         let (index, state, shared) = self.sessions.remove(session)?;
         shared.into_iter().for_each(|request| _ = self.cancel(request, now));
-        let reset = match state.reset_command() {
-            Some(command) if is_needed_for_wait(&self.connections, index) => Some(command),
-            _ => None,
-        };
+        let reset = state.reset_command();
         let is_moving = self.maintenance.is_on_old_endpoint(&self.connections[index]);
         let connection = &mut self.connections[index];
         let requests = connection.queue.iter().map(|pending| pending.request);

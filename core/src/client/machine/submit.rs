@@ -1,23 +1,27 @@
 //! The callers' inputs: commands, pipelines, transactions, scripts, subscriptions and cancellations.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::num::NonZero;
 use core::ops::Range;
 
 use super::Client;
-use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind, command_size};
+use super::scripts::shortened;
+use crate::client::connections::command_queue::{INTERNAL, PendingRequest, Pipeline, RequestKind, command_size};
 use crate::client::connections::connection::Purpose;
 use crate::client::connections::pending_outputs::Queued;
 use crate::client::connections::pubsub::Channels;
 use crate::client::context::context;
-use crate::client::reports::error::Error;
+use crate::client::failover::role_check::RoleCheck;
+use crate::client::reports::error::{Error, display_name};
 use crate::client::requests::key_prefix::Submission;
 use crate::client::requests::large_values::{LARGE_VALUE, has_opaque_arguments};
+use crate::client::requests::lookups::Way;
 use crate::client::requests::nodes::Nodes;
-use crate::client::sessions::session::{AfterCancel, keys_in};
+use crate::client::sessions::session::AfterCancel;
 use crate::client::settings::config::Servers;
 use crate::cluster::{Address, ReadPolicy, key_slot};
-use crate::command::{Binding, CommandTraits, Waits};
+use crate::command::{Binding, CommandTraits, Waits, needs_all_shards};
 use crate::resp::{with_slices, write_command};
 
 /// The least time for one attempt of a caller with a limit, in milliseconds.
@@ -27,12 +31,13 @@ impl Client {
     /// Submits a command, and returns the request ID that its [`Done`](crate::client::Output::Done) or
     /// [`Failed`](crate::client::Output::Failed) output will carry. `now` is in milliseconds.
     ///
-    /// `WAIT` and `WAITAOF` cover all earlier writes of the client, or fail with the code `unknown_outcome`.
-    ///
     /// # Errors
-    /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::Full`], [`Error::NoServers`]; [`Error::Cluster`]
-    /// for a command that a cluster cannot run, such as one with keys in different slots.
+    /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::MisplacedWait`], [`Error::Full`],
+    /// [`Error::NoServers`]; [`Error::Cluster`] for a command that a cluster cannot run, such as one with keys in different slots.
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.must_hold(&[argv], now) {
+            return self.hold(Way::Commands, &[argv]).map(|ids| ids.start);
+        }
         if self.requests.prefix.is_some() {
             return self.prefixed(&[argv], Submission::Commands, |it, all| it.submit(&all[0], now));
         }
@@ -46,8 +51,20 @@ impl Client {
         let traits = *self.check(argv)?;
         let pending = self.new_request(traits.waits.max_ms()).with_traits(&traits);
         let result = self.dispatch(pending, &traits, argv, None);
+        if traits.has_user_errors && result.is_ok() {
+            self.requests.releases.submitted(pending.request, argv, false);
+        }
         self.poll_router();
         result.map(|()| pending.request)
+    }
+
+    /// Submits a lock's release again, for no caller.
+    pub(super) fn repeat_release(&mut self, argv: &[Vec<u8>]) {
+        with_slices(argv, |argv| {
+            if let Ok(request) = self.submit_slices(argv, self.now) {
+                self.requests.releases.submitted(request, argv, true);
+            }
+        });
     }
 
     /// Submits one attempt of a caller that waits for at most `wait_ms` more, such as the `SET` that takes a lock. It
@@ -106,17 +123,23 @@ impl Client {
     /// If the pipeline contains a write, its commands run in order or fail; in a cluster, this holds for commands that
     /// share a key. The commands have one deadline, and [`Error::may_be_done`] then applies to the whole pipeline.
     ///
+    /// `WAIT` and `WAITAOF` may follow a write. They count the replicas that have the pipeline's earlier writes.
+    ///
     /// # Errors
     /// The same as for [`submit`](Self::submit).
     pub fn submit_all<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<Range<u64>, Error> {
+        if self.must_hold(commands, now) {
+            return self.hold(Way::Commands, commands);
+        }
         if self.requests.prefix.is_some() {
             return self.prefixed(commands, Submission::Commands, |it, all| it.submit_all(all, now));
         }
-        self.now = now;
-        let all_traits = commands
-            .iter()
-            .map(|argv| with_slices(argv, |argv| self.check(argv).copied()));
-        let all_traits: Vec<CommandTraits> = all_traits.collect::<Result<_, _>>()?;
+        let (mut all_traits, mut follows_write) = (Vec::with_capacity(commands.len()), false);
+        for argv in commands {
+            let traits = with_slices(argv, |argv| self.check_after(argv, follows_write).copied())?;
+            follows_write |= traits.may_write;
+            all_traits.push(traits);
+        }
         let requests = self.requests.next_ids(commands.len());
         let waits = all_traits
             .iter()
@@ -124,51 +147,50 @@ impl Client {
         let is_ordered = all_traits.len() > 1
             && (self.config.strict_pipelines || !all_traits.iter().all(|traits| traits.is_idempotent));
         let is_blocking = all_traits.iter().any(|traits| traits.waits.is_dedicated());
-        let is_wait = |traits: &CommandTraits| traits.binding == Binding::Connection;
-        let confirms_itself = all_traits.iter().any(is_wait) && all_traits.iter().any(|traits| traits.may_write);
-        let mut is_deferred = false;
-        let connection = match &mut self.cluster {
-            Some(cluster) => {
-                if is_ordered {
-                    cluster.pipelines.begin(requests.clone(), self.config.strict_pipelines);
-                }
-                None
-            }
-            None if confirms_itself => {
-                let before_writes = all_traits.iter().take_while(|traits| !traits.may_write);
-                for (request, _) in requests
-                    .clone()
-                    .zip(before_writes)
-                    .filter(|(_, traits)| is_wait(traits))
-                {
-                    let wait = self.waits.writes.leading_wait(now)?;
-                    self.requests.leading_waits.insert(request, wait);
-                }
-                is_deferred = self.backlog.takes(&self.connections, requests.start);
-                (!is_deferred).then(|| self.connection_for_wait())
-            }
-            None if is_blocking => Some(self.connections.dedicated()),
-            None => is_ordered.then_some(self.connections.shared()),
+        let pipeline = Pipeline {
+            first: requests.start,
+            len: u32::try_from(commands.len()).map_err(|_| Error::Full(commands.len()))?,
+            has_wait: all_traits.iter().any(|traits| traits.binding == Binding::Connection),
         };
-        let mut result = Ok(());
-        for (argv, traits) in commands.iter().zip(&all_traits) {
+        if let (true, Some(cluster)) = (pipeline.has_wait, &self.cluster) {
+            // It may wait in the backlog, and must be refused before that.
+            commands
+                .iter()
+                .try_for_each(|argv| cluster.routed.router().check_arguments(argv))
+                .map_err(Error::Cluster)?;
+        }
+        let is_deferred = pipeline.has_wait && self.backlog.takes(&self.connections, requests.start);
+        if is_ordered {
+            self.outbox.effects.begin(pipeline.last());
+        }
+        let connection = match is_ordered {
+            _ if is_deferred => None,
+            true => self.begin_pipeline(pipeline, is_blocking),
+            false => (is_blocking && self.cluster.is_none()).then(|| self.connections.dedicated()),
+        };
+        let (scripts, indexes) =
+            self.repeated_scripts(commands, all_traits.iter().any(|traits| traits.has_user_errors));
+        let (mut result, scripts) = (Ok(()), Arc::new(scripts));
+        for (position, (argv, traits)) in commands.iter().zip(&all_traits).enumerate() {
             let mut pending = self.new_request(waits).with_traits(traits);
             if is_ordered {
-                pending.kind = RequestKind::Pipeline {
-                    first: requests.start,
-                    is_partly_done: false,
-                };
+                pending.kind = RequestKind::Pipeline(pipeline);
             }
-            if is_deferred {
-                with_slices(argv, |argv| self.defer(requests.start, pending, argv));
-                continue;
-            }
-            let connection = if confirms_itself || !is_wait(traits) {
-                connection
-            } else {
-                None
+            let mut submit = |argv: &[&[u8]]| match is_deferred {
+                true => {
+                    self.defer(requests.start, pending, argv);
+                    Ok(())
+                }
+                false => self.dispatch(pending, traits, argv, connection),
             };
-            result = with_slices(argv, |argv| self.dispatch(pending, traits, argv, connection));
+            if let Some(&Some(index)) = indexes.get(position) {
+                let mut argv = Vec::from_iter(argv.iter().map(AsRef::as_ref));
+                scripts[index].shorten(&mut argv);
+                result = submit(&argv);
+                self.requests.scripts.batched.insert(pending.request, scripts.clone());
+            } else {
+                result = with_slices(argv, submit);
+            }
             if result.is_err() {
                 self.withdraw(requests.clone());
                 break;
@@ -178,12 +200,22 @@ impl Client {
         result.map(|()| requests)
     }
 
-    /// Returns a connection for a pipeline that writes and waits for replicas.
-    pub(super) fn connection_for_wait(&mut self) -> usize {
+    /// Returns the connection for all commands of a pipeline, or `None` in a cluster.
+    pub(super) fn begin_pipeline(&mut self, pipeline: Pipeline, is_blocking: bool) -> Option<usize> {
+        if let Some(cluster) = &mut self.cluster {
+            cluster.pipelines.begin(
+                pipeline.first..pipeline.last() + 1,
+                self.config.strict_pipelines,
+                pipeline.has_wait,
+            );
+            return None;
+        }
+        if !is_blocking && !pipeline.has_wait {
+            return Some(self.connections.shared());
+        }
         let index = self.connections.dedicated();
-        self.connections[index].is_for_wait = true;
-        self.waits.writes.cover(&mut context!(self), index, false);
-        index
+        self.connections[index].is_for_wait = pipeline.has_wait;
+        Some(index)
     }
 
     /// Withdraws the commands of a pipeline that the router has rejected. None of them has been sent yet.
@@ -208,6 +240,13 @@ impl Client {
         argv: &[&[u8]],
         connection: Option<usize>,
     ) -> Result<(), Error> {
+        if (traits.is_publish || (traits.has_user_errors && traits.may_write))
+            && self.sentinels.is_none()
+            && self.cluster.is_none()
+        {
+            let index = connection.unwrap_or(self.connections.shared());
+            RoleCheck::before_publish(&mut context!(self), index, traits.is_publish);
+        }
         if self.cache.is_some() || self.cluster.is_some() || traits.binding != Binding::None {
             return self.dispatch_tracked(pending, traits, argv, connection);
         }
@@ -216,7 +255,7 @@ impl Client {
         Ok(())
     }
 
-    /// Dispatches a command that the cache, the router, a scan or a wait keeps track of.
+    /// Dispatches a command that the cache, the router or a scan keeps track of.
     fn dispatch_tracked(
         &mut self,
         pending: PendingRequest,
@@ -234,20 +273,13 @@ impl Client {
                 return Ok(());
             }
         }
-        if traits.binding == Binding::Cursor {
-            // In a pipeline that writes, a second attempt would be out of order.
-            if self.cluster.is_some()
-                && traits.name == "scan"
-                && pending.can_resend()
-                && let Some(command) = self.cluster_scans.begin(pending.request, argv)
-            {
-                let result = self.route_command(pending, &command);
-                return result.inspect_err(|_| self.forget(pending.request));
-            }
-            if let Some(command) = self.scans.begin(pending.request, None, argv, self.cluster.is_some()) {
-                let command: Vec<&[u8]> = command.iter().map(Vec::as_slice).collect();
-                return self.enqueue(pending, traits, &command, connection);
-            }
+        // The router keeps the cursors of a whole cluster.
+        if traits.binding == Binding::Cursor
+            && !(self.cluster.is_some() && traits.name == "scan")
+            && let Some(command) = self.scans.begin(pending.request, None, argv)
+        {
+            let command: Vec<&[u8]> = command.iter().map(Vec::as_slice).collect();
+            return self.enqueue(pending, traits, &command, connection);
         }
         self.enqueue(pending, traits, argv, connection)
     }
@@ -262,10 +294,6 @@ impl Client {
         if self.cluster.is_some() {
             let result = self.route_command(pending, argv);
             return result.inspect_err(|_| self.forget(pending.request));
-        }
-        if traits.binding == Binding::Connection && connection.is_none() {
-            self.waits.submit(&mut context!(self), pending, argv);
-            return Ok(());
         }
         let index = connection.unwrap_or_else(|| self.connection_for(traits));
         self.identify_server_for(index, pending.request);
@@ -290,15 +318,17 @@ impl Client {
     /// # Errors
     /// The same as for [`submit`](Self::submit).
     pub fn submit_for<A: AsRef<[u8]>>(&mut self, key: &[u8], argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.must_hold(&[argv], now) {
+            return self.hold(Way::Keyed(key.into()), &[argv]).map(|ids| ids.start);
+        }
         if let Some(key) = self.requests.prefix.as_ref().map(|prefix| prefix.key(key)) {
             return self.prefixed(&[argv], Submission::Commands, |it, all| {
                 it.submit_for(&key, &all[0], now)
             });
         }
-        if self.cluster.is_none() || CommandTraits::of(argv).binding == Binding::Connection {
+        if self.cluster.is_none() {
             return self.submit(argv, now);
         }
-        self.now = now;
         with_slices(argv, |argv| {
             let traits = *self.check(argv)?;
             let pending = PendingRequest {
@@ -318,33 +348,23 @@ impl Client {
     /// that of `EXEC`; an `EXECABORT` error has the error that caused it appended. `now` is in milliseconds.
     ///
     /// # Errors
-    /// The same as for [`submit`](Self::submit). `WAIT` or `WAITAOF` is refused with the code `invalid_argument` if it
-    /// would miss an earlier write, and with `unknown_outcome` if one may be lost.
+    /// The same as for [`submit`](Self::submit).  In a cluster, also [`Error::SpansShards`].
     pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, Error> {
+        if self.must_hold(commands, now) {
+            return self.hold(Way::Transaction, commands).map(|ids| ids.start);
+        }
         if self.requests.prefix.is_some() {
             return self.prefixed(commands, Submission::Transaction, |it, all| {
                 it.submit_transaction(all, now)
             });
         }
-        self.now = now;
-        let mut commands: Vec<Vec<&[u8]>> = commands
-            .iter()
-            .map(|argv| argv.iter().map(AsRef::as_ref).collect())
-            .collect();
-        let (mut scans, mut may_write, mut has_wait) = (Vec::new(), false, false);
+        let (scripts, indexes) = self.repeated_scripts(commands, true);
+        let mut commands = shortened(commands, &scripts, &indexes);
+        let (mut scans, mut may_write) = (Vec::new(), false);
         for (position, argv) in commands.iter().enumerate() {
-            let traits = *self.check(argv)?;
-            if may_write && traits.binding == Binding::Connection {
-                return Err(Error::WaitInTransaction);
-            }
+            let traits = self.check_queued(argv)?;
             may_write |= traits.may_write;
-            has_wait |= traits.binding == Binding::Connection;
             scans.extend((traits.binding == Binding::Cursor).then_some(position));
-        }
-        let mut wait = None;
-        if has_wait {
-            let slot = commands.iter().find_map(|argv| Some(key_slot(keys_in(argv).first()?)));
-            wait = Some(self.waits.writes.cover_transaction(&mut context!(self), slot)?);
         }
         for argv in &commands {
             self.invalidate_written(argv);
@@ -352,13 +372,11 @@ impl Client {
         let pending = PendingRequest {
             name: "exec",
             may_write,
+            has_effect: true,
             skip: u32::try_from(commands.len() + 1).unwrap_or(u32::MAX),
             ..self.new_request(Some(0))
         };
-        self.requests
-            .leading_waits
-            .extend(wait.map(|wait| (pending.request, wait)));
-        let begin = |at: usize| Some((at, self.scans.begin(pending.request, Some(at), &commands[at], false)?));
+        let begin = |at: usize| Some((at, self.scans.begin(pending.request, Some(at), &commands[at])?));
         let replaced: Vec<(usize, Vec<Vec<u8>>)> = scans.into_iter().filter_map(begin).collect();
         for (position, command) in &replaced {
             commands[*position] = command.iter().map(Vec::as_slice).collect();
@@ -380,41 +398,6 @@ impl Client {
         Ok(pending.request)
     }
 
-    /// Submits an `EVAL` or `EVAL_RO` command, and returns its request ID. Only the script's hash is sent, unless the
-    /// server lacks the script, as after a restart or a failover. It runs at most once, within one deadline, but may be
-    /// overtaken by later commands. In pipelines, transactions and sessions, send `EVAL` itself. `now` is in
-    /// milliseconds.
-    ///
-    /// The client remembers 4 MiB of sources. To save passing one again, submit its `EVALSHA` or `EVALSHA_RO`.
-    ///
-    /// # Errors
-    /// [`Error::NotAScript`] for any other command, and for an unknown hash;
-    /// otherwise the same as for [`submit`](Self::submit).
-    pub fn submit_script<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
-        if self.requests.prefix.is_some() {
-            return self.prefixed(&[argv], Submission::Commands, |it, all| it.submit_script(&all[0], now));
-        }
-        self.now = now;
-        let mut by_hash: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
-        let traits = *self.check(&by_hash)?;
-        let script = by_hash
-            .get(1)
-            .and_then(|script| self.requests.scripts.find(traits.name, script));
-        let script = script.ok_or(Error::NotAScript)?;
-        let name = if traits.may_write { "EVALSHA" } else { "EVALSHA_RO" };
-        by_hash[0] = name.as_bytes();
-        by_hash[1] = &script.hash;
-        let traits = CommandTraits::of(&by_hash);
-        let pending = self.new_request(Some(0)).with_traits(&traits);
-        let result = self.dispatch(pending, &traits, &by_hash, None);
-        if result.is_ok() {
-            let arguments = argv[2..].iter().map(|argument| argument.as_ref().to_vec());
-            self.requests.scripts.sent(pending, script, arguments.collect());
-        }
-        self.poll_router();
-        result.map(|()| pending.request)
-    }
-
     /// Submits a command like [`submit`](Self::submit), without copying its large arguments. `references` has the index
     /// and length of each, in ascending order; in `argv` they are empty. Keep them unchanged until the request has
     /// ended and [`poll`](Self::poll) has returned `None`: [`SendArgument`](crate::client::Output::SendArgument) asks
@@ -431,6 +414,9 @@ impl Client {
         references: &[(usize, usize)],
         now: u64,
     ) -> Result<Option<u64>, Error> {
+        if self.must_hold(&[argv], now) {
+            return Ok(None);
+        }
         if self.requests.prefix.is_some() {
             return self.prefixed(&[argv], Submission::Commands, |it, all| {
                 it.submit_by_reference(&all[0], references, now)
@@ -516,12 +502,14 @@ impl Client {
     /// # Errors
     /// [`Error::InvalidNode`], [`Error::BlocksNode`]; otherwise the same as for [`submit`](Self::submit).
     pub fn submit_to<A: AsRef<[u8]>>(&mut self, node: &str, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.must_hold(&[argv], now) {
+            return self.hold(Way::Node(node.into()), &[argv]).map(|ids| ids.start);
+        }
         if self.requests.prefix.is_some() {
             return self.prefixed(&[argv], Submission::Commands, |it, all| {
                 it.submit_to(node, &all[0], now)
             });
         }
-        self.now = now;
         let address = match self.config.servers.first() {
             socket if socket.is_path() && socket.host == node => socket.clone(),
             _ => Address::parse(node)
@@ -529,12 +517,16 @@ impl Client {
                 .ok_or(Error::InvalidNode)?,
         };
         with_slices(argv, |argv| {
-            let traits = *self.check(argv)?;
+            let traits = match self.check(argv) {
+                // The chosen server reads its own cursors.
+                Err(Error::UnknownCursor) => CommandTraits::of(argv),
+                checked => *checked?,
+            };
             if traits.waits != Waits::No {
                 return Err(Error::blocks_node(traits.name));
             }
             self.invalidate_written(argv);
-            // It may be another deployment's server, so `WAIT` does not cover it.
+            // It may be another deployment's server, whose role says nothing about this one's.
             let pending = PendingRequest {
                 may_write: false,
                 ..self.new_request(Some(0)).with_traits(&traits)
@@ -563,7 +555,10 @@ impl Client {
         }
         self.forget(request);
         self.withdraw_sends(request);
-        if self.backlog.cancel(request) || self.cancel_routed(request) {
+        if let Some(release) = self.requests.releases.remove(request) {
+            self.repeat_release(&release.argv);
+        }
+        if self.requests.lookups.cancel(request) || self.backlog.cancel(request) || self.cancel_routed(request) {
             self.poll_router();
             return Ok(());
         }
@@ -620,15 +615,38 @@ impl Client {
 
     /// Checks that a command can be accepted now, and returns its properties from the command table.
     pub(super) fn check(&mut self, argv: &[&[u8]]) -> Result<&CommandTraits, Error> {
+        self.check_after(argv, false)
+    }
+
+    #[inline]
+    pub(super) fn check_after(&mut self, argv: &[&[u8]], follows_write: bool) -> Result<&CommandTraits, Error> {
         if argv.is_empty() {
             return Err(Error::EmptyCommand);
         }
-        let has_servers = match self.config.servers {
-            Servers::One(_) => true,
-            Servers::Sentinels { .. } => self.sentinels.is_some(),
-            Servers::Cluster { .. } => self.cluster.is_some(),
-        };
-        if !has_servers {
+        self.check_room()?;
+        let traits = self.requests.traits(argv, follows_write)?;
+        if traits.binding == Binding::Cursor
+            && !self.scans.knows(argv)
+            && !self
+                .cluster
+                .as_ref()
+                .is_some_and(|it| traits.name == "scan" && it.routed.router().knows_cursor(argv[1]))
+        {
+            return Err(Error::UnknownCursor);
+        }
+        if traits.name == "mset" && self.cluster.is_some() {
+            let mut slots = argv[1..].iter().step_by(2).map(|key| key_slot(key));
+            if let Some(first) = slots.next()
+                && slots.any(|slot| slot != first)
+            {
+                return Err(Error::SplitMset);
+            }
+        }
+        Ok(traits)
+    }
+
+    pub(super) fn check_room(&mut self) -> Result<(), Error> {
+        if !matches!(self.config.servers, Servers::One(_)) && self.sentinels.is_none() && self.cluster.is_none() {
             return Err(Error::NoServers);
         }
         if self.connections.max_bytes > self.config.max_waiting {
@@ -637,22 +655,35 @@ impl Client {
                 return Err(Error::Full(self.connections.max_bytes));
             }
         }
-        self.requests.traits(argv)
+        Ok(())
+    }
+
+    /// Checks a command of a transaction.
+    pub(super) fn check_queued(&mut self, argv: &[&[u8]]) -> Result<CommandTraits, Error> {
+        let traits = *self.check(argv)?;
+        match self.cluster.is_some() && needs_all_shards(traits.name) {
+            true => Err(Error::spans_shards(traits.name)),
+            false if traits.waits.is_dedicated() && !traits.name.is_empty() => {
+                Err(Error::BlocksTransaction(display_name(traits.name)))
+            }
+            false => Ok(traits),
+        }
     }
 
     /// Returns a request with a new ID and its deadline. `waits` is how long the command may block in milliseconds, or
     /// `None` for no limit.
     #[inline(always)]
     pub(super) fn new_request(&mut self, waits: Option<u64>) -> PendingRequest {
+        let now = self.requests.held_since.unwrap_or(self.now);
         let deadline = match (self.config.timeout_ms, waits) {
             (0, _) | (_, None) => u64::MAX,
-            (timeout, Some(waits)) => self.now.saturating_add(timeout).saturating_add(waits),
+            (timeout, Some(waits)) => now.saturating_add(timeout).saturating_add(waits),
         };
         PendingRequest {
             request: self.requests.new_id(),
-            submitted_at: self.now,
+            submitted_at: now,
             deadline: match self.requests.timeout_ms {
-                Some(own) => self.now.saturating_add(own),
+                Some(own) => now.saturating_add(own),
                 None => deadline.max(self.maintenance.min_deadline()),
             },
             ..PendingRequest::internal(RequestKind::Command)
@@ -671,15 +702,9 @@ impl Client {
         }
     }
 
-    /// Returns whether any scan is in flight.
-    #[inline]
-    pub(super) fn is_scanning(&self) -> bool {
-        !(self.scans.is_empty() && self.cluster_scans.is_empty())
-    }
-
     /// Asks a connection's server for its `run_id`, if this request has a scan.
     pub(super) fn identify_server_for(&mut self, index: usize, request: u64) {
-        if self.scans.contains(request) || self.cluster_scans.contains(request) {
+        if self.scans.contains(request) {
             self.scans.identify_server(&mut context!(self), index);
         }
     }

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 
 use super::Client;
 use super::servers::Sign;
@@ -13,8 +14,7 @@ use crate::client::failover::sentinel::{config_for, millis};
 use crate::client::reports::error::Error;
 use crate::client::subscriptions::is_subscribed;
 use crate::client::timeouts::diagnosis::Diagnosis;
-use crate::client::timeouts::timers::Timers;
-use crate::client::waits::writes::is_needed_for_wait;
+use crate::client::timeouts::timers::{REPLICA_SILENCE_MS, Timers};
 
 impl Client {
     /// Runs the timers that are due. Call this at [`next_tick_ms`](Self::next_tick_ms). Replies that were already
@@ -25,6 +25,7 @@ impl Client {
         if self.is_tick_deferred {
             return;
         }
+        self.expire_held();
         self.check_health();
         self.outbox.record_dropped(0, now);
         self.subscriptions.tick(&mut context!(self));
@@ -37,6 +38,9 @@ impl Client {
         self.election.tick(&mut context!(self));
         self.outages.tick(&mut context!(self));
         self.tick_survey();
+        if self.sentinels.is_none() && self.cluster.is_none() {
+            self.role_check.tick(&mut context!(self));
+        }
         self.feed_discovery(|sentinels, cx| sentinels.discovery.tick(millis(cx.now)));
         self.tick_router();
     }
@@ -51,19 +55,24 @@ impl Client {
             ),
             (None, Some(cluster)) => earlier(
                 earlier(cluster.next_tick_ms(), self.election.next_tick_ms()),
-                earlier(self.cluster_scans.next_tick_ms(), self.subscriptions.next_tick_ms()),
+                self.subscriptions.next_tick_ms(),
             ),
-            (None, None) => None,
+            (None, None) => self.role_check.next_tick_ms(&self.connections),
         };
-        let timers = self.connections.iter().map(|connection| self.timers().next(connection));
+        let timers = (0..self.connections.len()).map(|index| {
+            earlier(
+                self.timers().next(&self.connections[index]),
+                self.leaves_replica_at(index),
+            )
+        });
         let mut other_timer = earlier(
             earlier(self.provider.renewal_at(&self.connections), self.backlog.next_tick_ms()),
             earlier(self.maintenance.next_tick_ms(), self.outbox.next_tick_ms()),
         );
-        other_timer = earlier(other_timer, self.outages.next_tick_ms());
-        if !self.waits.is_idle() {
-            other_timer = earlier(other_timer, self.waits.next_tick_ms(&self.connections));
-        }
+        other_timer = earlier(
+            other_timer,
+            earlier(self.outages.next_tick_ms(), self.requests.lookups.next_tick_ms()),
+        );
         timers.fold(earlier(routing_timer, other_timer), earlier)
     }
 
@@ -72,7 +81,6 @@ impl Client {
             config: &self.config,
             cluster: self.cluster.as_ref(),
             references: &self.requests.references,
-            waits: &self.waits,
             last: self.last_checks,
         }
     }
@@ -97,8 +105,11 @@ impl Client {
             (State::Ready | State::Draining, _) if is_due(self.timers().silent_at(connection)) => {
                 self.handle_silence(index);
             }
-            (State::Ready | State::Draining, _) if is_due(self.timers().idle_at(connection)) => self.close_idle(index),
+            (State::Ready | State::Draining, _) if is_due(self.timers().idle_at(connection)) => self.close(index),
             _ => {}
+        }
+        if is_due(self.leaves_replica_at(index)) {
+            self.move_sends(index);
         }
         if is_due(self.connections[index].expires_at()) {
             self.expire(index);
@@ -116,12 +127,14 @@ impl Client {
         }
     }
 
-    /// Closes an idle connection, unless a later `WAIT` could then not confirm its writes.
-    fn close_idle(&mut self, index: usize) {
-        match self.connections[index].is_idle() && is_needed_for_wait(&self.connections, index) {
-            true => self.connections[index].last_activity = self.now,
-            false => self.close(index),
+    /// Returns when reads stop waiting for a connection to a cluster's replica. The attempt goes on without them.
+    fn leaves_replica_at(&self, index: usize) -> Option<u64> {
+        let connection = &self.connections[index];
+        if connection.is_established() || connection.has_callers() || !self.connections.is_for_replica(index) {
+            return None;
         }
+        let first = connection.queue.iter().find(|send| send.request != INTERNAL)?;
+        Some(first.queued_at.saturating_add(REPLICA_SILENCE_MS))
     }
 
     /// Describes a handshake that has timed out.
@@ -135,7 +148,20 @@ impl Client {
 
     /// Fails the requests whose deadline has passed.
     fn expire(&mut self, index: usize) {
-        let expired = self.connections[index].queue.expire(self.now);
+        let connection = &mut self.connections[index];
+        let is_routed = matches!(connection.purpose, Purpose::Node { .. });
+        let mut expired = connection.queue.expire(self.now, is_routed);
+        // The router then fails their requests, and knows that they have not run.
+        let unsent = Vec::from_iter(expired.extract_if(.., |(send, _)| is_routed && send.request != INTERNAL));
+        if let (Some(cluster), [_, ..]) = (&mut self.cluster, &unsent[..]) {
+            let node = connection.address.clone();
+            cluster.record_failure(
+                &node,
+                connection.last_failure.as_deref().unwrap_or("no connection yet"),
+                self.now,
+            );
+            self.report_lost_sends(&node, unsent);
+        }
         if expired
             .iter()
             .any(|(pending, sent)| *sent && pending.pipeline().is_some())
@@ -159,8 +185,8 @@ impl Client {
     }
 
     fn time_out(&mut self, index: usize, pending: &PendingRequest, error: Error) {
-        let error = match pending.request {
-            INTERNAL => error,
+        let error = match (pending.request, pending.kind) {
+            (INTERNAL, kind) if !matches!(kind, RequestKind::Wait(_)) => error,
             _ => self.record_timeout(Some(index), pending, error),
         };
         self.fail(pending, error);
@@ -200,7 +226,12 @@ impl Client {
                     .timers()
                     .outlasts_silence(&caller_request(self.cluster.as_ref(), connection, pending))
         };
-        let cause = format!("no reply for {} ms", self.config.silence_ms);
+        let silence_ms = if connection.reads_from_replica() {
+            self.now.saturating_sub(connection.last_activity)
+        } else {
+            self.config.silence_ms
+        };
+        let cause = format!("no reply for {silence_ms} ms");
         // A demoted server may still answer. A connection whose server has a known successor gets less time, in `leave`.
         if connection.queue.iter().any(outlasts) {
             self.learn(index, Sign::Silent(&cause));

@@ -73,6 +73,11 @@ pub enum Error {
     /// A session has lost its watched keys, because its connection was lost. Nothing was sent.
     #[error("the session on {0} was lost, along with its watched keys; start a new session")]
     SessionLost(Address),
+    /// A session was lost after it had written. This command was not sent, but a new session would repeat that write.
+    #[error(
+        "the session on {0} was lost after it had written; this command was not sent, and the earlier writes are not undone"
+    )]
+    SessionWrote(Address),
     /// The server sent invalid RESP.
     #[error("{address} sent invalid RESP: {error}")]
     Protocol {
@@ -98,8 +103,7 @@ pub enum Error {
         "a write of the pipeline ran ahead of an earlier command that the node had rejected; the rest was cancelled"
     )]
     OutOfOrder,
-    /// A write to a cluster got no reply by its deadline, and may have run. The code is `unknown_outcome`, since in a
-    /// cluster `timed_out` means that nothing ran.
+    /// A write to a cluster got no reply by its deadline, and may have run.
     #[error("the cluster did not answer {0} in time, and the command may have run")]
     WriteTimedOut(String),
     /// The command would permanently change the state of a session's connection.
@@ -133,17 +137,39 @@ pub enum Error {
     /// `WAIT` or `WAITAOF` cannot confirm the earlier writes, for this reason.
     #[error("the earlier writes cannot be confirmed, and may be lost: {0}")]
     Unconfirmed(String),
-    /// `WAIT` or `WAITAOF` follows a write in a transaction, and the server would not count that write.
-    #[error("WAIT or WAITAOF would miss a write of its own transaction or session; send it after EXEC")]
-    WaitInTransaction,
-    /// `WAIT` or `WAITAOF` is in a cluster's transaction that may run on another shard than the earlier writes.
+    /// `WAIT` or `WAITAOF` follows no write of its own pipeline or session, or is inside a transaction.
     #[error(
-        "WAIT or WAITAOF could miss a write to another shard, because no key has selected its server; send it after EXEC"
+        "{0} confirms only the earlier writes of its own pipeline or session, and nothing inside a transaction; send it last in a pipeline that is no transaction, or in a session after EXEC"
     )]
-    WaitWithoutKey,
-    /// `WAIT` or `WAITAOF` is in a session's transaction, and an earlier write used another connection.
-    #[error("WAIT or WAITAOF could miss an earlier write outside its session; send it after EXEC")]
-    WaitInSession,
+    MisplacedWait(String),
+    /// A transaction has a command that is to wait, which it cannot do there.
+    #[error(
+        "{0} does not wait inside a transaction; use the form that does not block, or a pipeline with transaction=False"
+    )]
+    BlocksTransaction(String),
+    /// The keys of a cluster's `MSET` are in several slots, so it could not set all of them or none.
+    #[error(
+        "MSET is atomic only for keys of one slot; give them one hash tag, or use mset_nonatomic (mSetNonAtomic in Node)"
+    )]
+    SplitMset,
+    /// A scan's cursor does not come from this client, which so cannot tell whether it is valid on the server.
+    #[error(
+        "the cursor is not one of this client's latest, so the scan could miss keys; start it again at 0, or send it to a chosen node"
+    )]
+    UnknownCursor,
+    /// A cluster's transaction has a command that concerns every shard.
+    #[error(
+        "{0} concerns every shard, but a transaction or a session reaches only one; send it alone, or in a pipeline with transaction=False"
+    )]
+    SpansShards(String),
+    /// [`Config::key_prefix`](crate::client::Config::key_prefix) is set, and this command would reach other keys.
+    #[error("{0} would reach keys without the key_prefix; scan for the keys, or use a client without a prefix")]
+    IgnoresPrefix(String),
+    /// A pattern begins with [`Config::key_prefix`](crate::client::Config::key_prefix), and would get it twice.
+    #[error(
+        "the client adds key_prefix to patterns too, so leave it out of {0:?}; to match it twice, put a backslash first"
+    )]
+    PrefixedPattern(String),
     /// [`Config::key_prefix`](crate::client::Config::key_prefix) is set, and the keys of this command are not known.
     #[error(
         "key_prefix cannot be applied to {0}, because its keys are not known; check its arguments, or use a client without a prefix"
@@ -170,6 +196,14 @@ impl Error {
 
     pub(crate) fn changes_session(name: &str) -> Self {
         Self::ChangesSession(display_name(name))
+    }
+
+    pub(crate) fn misplaced_wait(name: &str) -> Self {
+        Self::MisplacedWait(display_name(name))
+    }
+
+    pub(crate) fn spans_shards(name: &str) -> Self {
+        Self::SpansShards(display_name(name))
     }
 
     pub(crate) fn blocks_node(name: &str) -> Self {
@@ -211,20 +245,24 @@ impl Error {
             | Self::InvalidNode
             | Self::BlocksNode(_)
             | Self::UnknownKeys(_)
-            | Self::WaitInTransaction
-            | Self::WaitWithoutKey
-            | Self::WaitInSession => "invalid_argument",
+            | Self::MisplacedWait(_)
+            | Self::SpansShards(_)
+            | Self::UnknownCursor
+            | Self::BlocksTransaction(_)
+            | Self::IgnoresPrefix(_)
+            | Self::PrefixedPattern(_) => "invalid_argument",
             Self::ChangesConnection { .. } | Self::ChangesSession(_) => "changes_connection",
+            Self::SplitMset => "cross_slot",
             Self::Full(_) => "full",
             Self::Unreachable(_) => "unreachable",
             Self::NoMaster { failure, .. } => failure.code(),
             Self::Cluster(error) => error.code(),
             Self::Refused { .. } => "refused",
-            Self::TimedOut { .. } => "timed_out",
+            Self::TimedOut { .. } | Self::WriteTimedOut(_) => "timed_out",
             Self::Unknown { .. }
+            | Self::SessionWrote(_)
             | Self::NotAtomic(_)
             | Self::OutOfOrder
-            | Self::WriteTimedOut(_)
             | Self::Unconfirmed(_) => "unknown_outcome",
             Self::Pipeline(error) | Self::Resent(error) | Self::WithCause { error, .. } => error.code(),
             Self::SessionLost(_) | Self::SessionMoved { .. } => "session_lost",
@@ -252,8 +290,7 @@ impl Error {
         }
         matches!(
             self,
-            Self::Unknown { .. }
-                | Self::NotAtomic(_)
+            Self::Unknown { .. } | Self::SessionWrote(_) | Self::NotAtomic(_)
                 | Self::OutOfOrder
                 | Self::WriteTimedOut(_) | Self::Unconfirmed(_)
                 | Self::Pipeline(_)

@@ -164,7 +164,10 @@ impl fmt::Display for Event {
             // The quotes escape line ends, which could otherwise forge log lines.
             EventKind::Resubscribe => {
                 let channel = self.channel.as_deref().unwrap_or_default();
-                write!(f, "resubscribed to {channel:?} at {address}")
+                write!(
+                    f,
+                    "resubscribed to {channel:?} at {address}; messages may have been missed"
+                )
             }
             EventKind::CacheFlush => write!(f, "dropped {count} of the cached replies"),
             EventKind::Timeout => write!(f, "{command} timed out"),

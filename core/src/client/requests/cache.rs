@@ -4,21 +4,25 @@
 //!
 //! - Its connection has answered a command that was queued at most `cache_stale_ms` ago. Earlier invalidations precede
 //!   that reply. Otherwise the read goes to the server, and its reply revalidates all entries of the connection.
-//! - Its key's TTL has not passed. Redis invalidates an expired key only when it gets around to deleting it.
+//! - The TTLs of its key, and of its fields or members, have not passed. Redis invalidates what has expired only when it
+//!   gets around to deleting it.
 //! - It is younger than `cache_max_age_ms`.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{PendingRequest, RequestKind};
 use crate::client::connections::pending_outputs::{Outbox, Queued};
+use crate::client::connections::transaction::error_text;
 use crate::client::context::Context;
 use crate::client::reports::stats::Stats;
 use crate::client::settings::config::{Config, Servers};
 use crate::command::{CommandFlag, CommandInfo, keys_of};
 use crate::resp::{View, write_command};
 
-/// The commands whose reply depends only on the value of their first argument; sorted.
+/// The commands whose reply depends only on the value of their first argument; sorted. `HLEN`, `HVALS` and `SCARD` do
+/// not name the fields or members whose expiry would change them.
 const CACHEABLE: &[&str] = &[
     "bitcount",
     "bitfield_ro",
@@ -34,15 +38,12 @@ const CACHEABLE: &[&str] = &[
     "hget",
     "hgetall",
     "hkeys",
-    "hlen",
     "hmget",
     "hstrlen",
-    "hvals",
     "lindex",
     "llen",
     "lpos",
     "lrange",
-    "scard",
     "sismember",
     "smembers",
     "smismember",
@@ -93,6 +94,12 @@ struct Miss {
     key: Vec<u8>,
     command: Vec<u8>,
     reply: Option<Reply>,
+    /// The name of the command that tells the TTLs of its fields or members, and its keyword.
+    part_query: Option<[&'static [u8]; 2]>,
+    /// Those fields or members, once they are known.
+    parts: Vec<Vec<u8>>,
+    /// `u64::MAX` until the TTL of its key is known.
+    expires_at: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -120,6 +127,8 @@ pub(crate) struct Cache {
     misses_by_key: BTreeMap<Vec<u8>, Vec<u64>>,
     /// For each socket, the time up to which all its invalidations have been read.
     verified: BTreeMap<u64, u64>,
+    /// The sockets whose servers lack `HPTTL` or `SPTTL`, each with that name.
+    lacking: BTreeSet<(u64, &'static [u8])>,
 }
 
 impl Cache {
@@ -138,9 +147,9 @@ impl Cache {
     pub(crate) fn get(&mut self, request: u64, argv: &[&[u8]], now: u64) -> Option<Vec<u8>> {
         let [name, key, ..] = argv else { return None };
         let name = name.iter().map(u8::to_ascii_lowercase);
-        CACHEABLE
+        let name = CACHEABLE[CACHEABLE
             .binary_search_by(|known| known.bytes().cmp(name.clone()))
-            .ok()?;
+            .ok()?];
         let mut command = Vec::new();
         write_command(argv, &mut command);
         let mut entries = self.entries.get_mut(*key).into_iter().flatten();
@@ -159,8 +168,26 @@ impl Cache {
         }
         self.miss_count += 1;
         self.misses_by_key.entry(key.to_vec()).or_default().push(request);
-        let (key, reply) = (key.to_vec(), None);
-        self.misses.insert(request, Miss { key, command, reply });
+        let part_query: Option<[&[u8]; 2]> = match name {
+            "sismember" | "smembers" | "smismember" => Some([b"SPTTL", b"MEMBERS"]),
+            _ => name.starts_with('h').then_some([b"HPTTL", b"FIELDS"]),
+        };
+        let parts = argv[2..]
+            .iter()
+            .filter(|_| part_query.is_some())
+            .map(|part| part.to_vec())
+            .collect();
+        self.misses.insert(
+            request,
+            Miss {
+                key: key.to_vec(),
+                command,
+                reply: None,
+                part_query,
+                parts,
+                expires_at: u64::MAX,
+            },
+        );
         None
     }
 
@@ -217,35 +244,75 @@ impl Cache {
         if let Some(miss) = self.misses.get_mut(&request) {
             let (bytes, is_null) = (reply.raw().to_vec(), reply.is_null());
             miss.reply = Some(Reply { link, bytes, is_null });
+            if miss.part_query.is_some() && miss.parts.is_empty() {
+                let step = 1 + usize::from(reply.raw().starts_with(b"%"));
+                miss.parts.extend(
+                    reply
+                        .items()
+                        .step_by(step)
+                        .filter_map(|part| Some(part.as_bytes()?.to_vec())),
+                );
+            }
         }
     }
 
-    /// Turns a miss into an entry, given the reply to the `PTTL` that was queued after it at `queued_at`.
-    pub(crate) fn ttl_replied(&mut self, request: u64, link: Option<u64>, queued_at: u64, ttl: &View<'_>) {
-        let Some(Miss {
-            key,
-            command,
-            reply: Some(reply),
-        }) = self.take_miss(request)
-        else {
+    /// Handles a connection's last reply, which has the TTLs of a miss that were asked for at `queued_at`. Once all are
+    /// known, the miss becomes an entry.
+    pub(crate) fn ttl_replied(&mut self, cx: &mut Context<'_>, index: usize, request: u64, queued_at: u64) {
+        let (link, ttl) = (cx.connections[index].socket.link, cx.connections[index].reply());
+        let (Some(miss), Some(ttl)) = (self.misses.get_mut(&request), ttl) else {
             return;
         };
-        let lifetime = match ttl.as_int() {
-            _ if link != Some(reply.link) => return,
-            Some(-1) => u64::MAX,
-            Some(-2) if reply.is_null && self.keeps_missing_keys => u64::MAX,
-            Some(ttl @ 0..) => ttl.unsigned_abs(),
-            _ => return,
+        let Some(reply) = miss.reply.as_ref().filter(|reply| link == Some(reply.link)) else {
+            return self.cancel(request);
         };
-        self.uses += 1;
-        let entry = Entry {
-            last_use: self.uses,
-            link: reply.link,
-            expires_at: queued_at.saturating_add(lifetime.min(self.max_age_ms)),
+        let asks_parts = miss.expires_at < u64::MAX;
+        let lifetime_of = |ttl: View<'_>| match ttl.as_int()? {
+            -2 if asks_parts || (reply.is_null && self.keeps_missing_keys) => Some(u64::MAX),
+            -1 => Some(u64::MAX),
+            ttl => u64::try_from(ttl).ok(),
+        };
+        let lifetime = match miss.part_query.filter(|_| asks_parts) {
+            Some([name, _]) if error_text(&ttl).is_some_and(|text| text.starts_with(b"ERR unknown command")) => {
+                self.lacking.insert((reply.link, name));
+                Some(u64::MAX)
+            }
+            Some(_) => ttl.items().map(lifetime_of).min().flatten(),
+            None => lifetime_of(ttl),
+        };
+        let Some(lifetime) = lifetime else {
+            return self.cancel(request);
+        };
+        miss.expires_at =
+            (miss.expires_at.min(u64::MAX - 1)).min(queued_at.saturating_add(lifetime.min(self.max_age_ms)));
+        if let Some([name, keyword]) = miss.part_query
+            && !(asks_parts || miss.parts.is_empty() || self.lacking.contains(&(reply.link, name)))
+        {
+            let count = miss.parts.len().to_string();
+            let start = [name, &miss.key, keyword, count.as_bytes()];
+            let argv = Vec::from_iter(start.into_iter().chain(miss.parts.iter().map(Vec::as_slice)));
+            return cx.push(index, PendingRequest::internal(RequestKind::Ttl(request)), &argv);
+        }
+        if let Some(Miss {
+            key,
             command,
-            reply: reply.bytes,
-        };
-        self.insert(key, entry);
+            reply: Some(Reply { link, bytes, .. }),
+            expires_at,
+            ..
+        }) = self.take_miss(request)
+        {
+            self.uses += 1;
+            self.insert(
+                key,
+                Entry {
+                    last_use: self.uses,
+                    link,
+                    expires_at,
+                    command,
+                    reply: bytes,
+                },
+            );
+        }
     }
 
     fn insert(&mut self, key: Vec<u8>, entry: Entry) {
@@ -285,6 +352,7 @@ impl Cache {
 
     /// Drops the entries whose invalidations would have come over a lost socket. Returns their number.
     pub(crate) fn disconnected(&mut self, link: u64) -> usize {
+        self.lacking.retain(|(other, _)| *other != link);
         if self.verified.remove(&link).is_none() {
             return 0;
         }
@@ -358,7 +426,7 @@ impl Cache {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::resp::Decoder;
+    use crate::client::context::fixture::Fixture;
 
     #[test]
     fn the_table_is_sorted_and_its_commands_read_one_key() {
@@ -374,11 +442,12 @@ mod tests {
 
     fn fill(cache: &mut Cache, request: u64, key: &[u8]) {
         assert_eq!(cache.get(request, &[b"GET", key], 0), None);
-        let mut decoder = Decoder::default();
-        decoder.feed(b"+1\r\n:-1\r\n");
+        let mut fixture = Fixture::new("redis://a");
         cache.verified(1, 0);
-        cache.replied(request, 1, &decoder.poll().expect("RESP").expect("a reply"));
-        cache.ttl_replied(request, Some(1), 0, &decoder.poll().expect("RESP").expect("a reply"));
+        fixture.receive(0, "+1\r\n");
+        cache.replied(request, 1, &fixture.connections[0].reply().expect("a reply"));
+        fixture.receive(0, ":-1\r\n");
+        cache.ttl_replied(&mut fixture.cx(), 0, request, 0);
     }
 
     #[test]

@@ -2,10 +2,11 @@
 
 use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::client::reports::error::{Error, display_name};
-use crate::command::{CommandInfo, CommandName, KeyAccess, KeysError, keys_of};
+use crate::command::{CommandInfo, CommandName, KeyAccess, LearnedCommands};
 use crate::resp::Value;
 
 #[derive(Clone, Debug, Default)]
@@ -47,12 +48,19 @@ impl KeyPrefix {
     }
 
     /// Returns the command as it is sent.
-    pub(crate) fn apply<'a>(&self, argv: &[&'a [u8]]) -> Result<Vec<Cow<'a, [u8]>>, Error> {
+    pub(crate) fn apply<'a>(&self, argv: &[&'a [u8]], learned: &LearnedCommands) -> Result<Vec<Cow<'a, [u8]>>, Error> {
         let (name, mut words) = (name_of(argv), Vec::from_iter(argv.iter().copied().map(Cow::Borrowed)));
-        let keys = match keys_of(argv) {
-            Ok(keys) if name != "randomkey" => keys,
-            // These are rejected later, with a better message.
-            Err(error) if argv.is_empty() || matches!(error, KeysError::WrongArity { .. }) => return Ok(words),
+        let keys = match learned.all_keys(argv) {
+            _ if matches!(
+                name,
+                "randomkey" | "flushdb" | "flushall" | "swapdb" | "bless|scan" | "cluster|flushslot"
+            ) =>
+            {
+                return Err(Error::IgnoresPrefix(display_name(name)));
+            }
+            Some(keys) => keys,
+            // These have no argument that could be a key, and are rejected later with a better message.
+            None if argv.len() <= 1 && (argv.is_empty() || !name.is_empty()) => return Ok(words),
             _ => return Err(Error::UnknownKeys(display_name(name))),
         };
         let keys = keys.iter().filter(|key| !key.is(KeyAccess::NotKey));
@@ -60,15 +68,25 @@ impl KeyPrefix {
             words[index] = self.key(argv[index]).into();
         }
         match name {
-            "keys" => words[1] = self.pattern(argv[1]).into(),
+            "keys" => words[1] = self.pattern(argv[1])?.into(),
             "scan" => {
                 let patterns = (3..argv.len())
                     .step_by(2)
                     .filter(|at| argv[at - 1].eq_ignore_ascii_case(b"MATCH"));
                 match patterns.max() {
-                    Some(at) => words[at] = self.pattern(argv[at]).into(),
-                    None => _ = words.splice(2..2, [b"MATCH".into(), self.pattern(b"*").into()]),
+                    Some(at) => words[at] = self.pattern(argv[at])?.into(),
+                    None => _ = words.splice(2..2, [b"MATCH".into(), self.pattern(b"*")?.into()]),
                 }
+            }
+            // A server names the first destination as the key, and writes to the last.
+            "georadius" | "georadiusbymember"
+                if argv[5..]
+                    .iter()
+                    .filter(|word| word.eq_ignore_ascii_case(b"STORE") || word.eq_ignore_ascii_case(b"STOREDIST"))
+                    .count()
+                    > 1 =>
+            {
+                return Err(Error::UnknownKeys(display_name(name)));
             }
             "sort" | "sort_ro" => {
                 let takes_pattern = |at: usize| {
@@ -93,13 +111,18 @@ impl KeyPrefix {
         [&self.prefix, key].concat()
     }
 
-    fn pattern(&self, pattern: &[u8]) -> Vec<u8> {
+    fn pattern(&self, pattern: &[u8]) -> Result<Vec<u8>, Error> {
+        // Other clients leave patterns alone, so their users write the prefix, and would find nothing here.
+        if pattern.starts_with(&self.prefix) {
+            return Err(Error::PrefixedPattern(String::from_utf8_lossy(pattern).into_owned()));
+        }
         let escape = |byte: &u8| br"*?[\".contains(byte).then_some(b'\\').into_iter().chain([*byte]);
-        self.prefix
+        Ok(self
+            .prefix
             .iter()
             .flat_map(escape)
             .chain(pattern.iter().copied())
-            .collect()
+            .collect())
     }
 
     /// Records commands that were accepted, whose requests start with `first`.

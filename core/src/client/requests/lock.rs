@@ -3,7 +3,8 @@
 //! A lock is a key that holds its owner's random token, taken with `SET key token NX PX ttl`. Each script gets that
 //! key, and the token as its first argument. Drivers send them with `EVAL`, so that they keep their order and reach the
 //! primary. A caller that limits its wait sends `SET` with [`submit_attempt`](crate::client::Client::submit_attempt).
-//! If taking or releasing is cancelled or has an unknown outcome, a driver sends [`LOCK_RELEASE`] after it.
+//! If taking or releasing is cancelled or has an unknown outcome, a driver sends [`LOCK_RELEASE`] after it. The
+//! client repeats a release that is lost, times out or is cancelled, until it is answered or the client is closed.
 //!
 //! Replication is asynchronous, so a failover can give the lock two holders.
 

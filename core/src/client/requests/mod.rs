@@ -1,13 +1,15 @@
 //! The table of the callers' requests, and the kinds of request that need more than sending: cached reads, scans,
-//! scripts, locks, large values and prefixed keys.
+//! scripts, locks, large values, prefixed keys and unknown commands.
 //!
-//! It may import `waits`, and what that may.
+//! It may import `context`, and what that may.
 
 pub(super) mod cache;
 pub(super) mod key_prefix;
 pub(super) mod large_values;
 pub mod lock;
+pub(super) mod lookups;
 pub(super) mod nodes;
+pub(super) mod releases;
 pub(super) mod scan;
 pub(super) mod scripts;
 pub(super) mod table;

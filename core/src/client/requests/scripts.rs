@@ -9,10 +9,10 @@ use alloc::vec::Vec;
 use sha1_smol::Sha1;
 
 use crate::client::connections::command_queue::PendingRequest;
-use crate::command::CommandName;
+use crate::command::{CommandInfo, CommandName};
 
 /// The start of the server's own error. A script may return another `NOSCRIPT` error after it has written.
-const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";
+pub(crate) const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";
 
 /// Returns the SHA-1 hash by which servers know a script, in lower-case hexadecimal.
 ///
@@ -28,10 +28,25 @@ const MAX_BYTES: usize = 4 << 20;
 /// The approximate size of a remembered script without its source.
 const OVERHEAD: usize = 200;
 
+/// A shorter source costs little more than its hash.
+const MIN_BATCHED_BYTES: usize = 128;
+
 #[derive(Clone, Debug)]
 pub(crate) struct Script {
     pub(crate) hash: Arc<[u8]>,
-    source: Arc<[u8]>,
+    pub(crate) source: Arc<[u8]>,
+}
+
+impl Script {
+    /// Turns an `EVAL` or `EVAL_RO` of this script into the command that runs it by its hash.
+    pub(crate) fn shorten<'a>(&'a self, argv: &mut [&'a [u8]]) {
+        argv[0] = if argv[0].contains(&b'_') {
+            b"EVALSHA_RO"
+        } else {
+            b"EVALSHA"
+        };
+        argv[1] = &self.hash;
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -41,6 +56,10 @@ pub(crate) struct Scripts {
     bytes: usize,
     /// The requests whose `EVALSHA` is in flight, with their arguments from the number of keys on.
     in_flight: BTreeMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
+    /// The requests of pipelines that are sent by hash, each with all such scripts of its pipeline.
+    pub(crate) batched: BTreeMap<u64, Arc<Vec<Script>>>,
+    /// The latest error of `SCRIPT LOAD`, which explains the `NOSCRIPT` that follows.
+    pub(crate) load_error: Option<Vec<u8>>,
 }
 
 impl Scripts {
@@ -55,6 +74,28 @@ impl Scripts {
             "evalsha" | "evalsha_ro" => self.by_hash.get(argument).cloned(),
             _ => None,
         }
+    }
+
+    /// Returns the scripts that several commands of a batch run, and for each command the index of its own.
+    pub(crate) fn repeated<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>]) -> (Vec<Script>, Vec<Option<usize>>) {
+        let mut runs: BTreeMap<&[u8], Vec<usize>> = BTreeMap::new();
+        for (position, argv) in commands.iter().enumerate() {
+            match CommandInfo::find(argv).map(|info| info.name) {
+                Some("eval" | "eval_ro") if argv.len() > 2 && argv[1].as_ref().len() >= MIN_BATCHED_BYTES => {
+                    runs.entry(argv[1].as_ref()).or_default().push(position);
+                }
+                Some("script|flush") => return Default::default(),
+                _ => {}
+            }
+        }
+        let (mut scripts, mut indexes) = (Vec::new(), alloc::vec![None; commands.len()]);
+        for (source, positions) in runs.into_iter().filter(|(_, positions)| positions.len() > 1) {
+            positions
+                .into_iter()
+                .for_each(|position| indexes[position] = Some(scripts.len()));
+            scripts.extend(self.find("eval", source));
+        }
+        (scripts, indexes)
     }
 
     fn add(&mut self, source: &[u8]) -> Script {
@@ -78,11 +119,12 @@ impl Scripts {
     }
 
     pub(crate) fn contains(&self, request: u64) -> bool {
-        self.in_flight.contains_key(&request)
+        self.in_flight.contains_key(&request) || self.batched.contains_key(&request)
     }
 
     pub(crate) fn forget(&mut self, request: u64) {
         self.in_flight.remove(&request);
+        self.batched.remove(&request);
     }
 
     /// Returns the `EVAL` that replaces a request, if its encoded reply says that the server lacks the script.

@@ -7,13 +7,14 @@ use core::ops::Range;
 use super::key_prefix::KeyPrefix;
 use super::large_values::References;
 use super::nodes::NodeLists;
+use super::releases::Releases;
 use super::scripts::Scripts;
 use crate::client::connections::command_queue::INTERNAL;
 use crate::client::reports::error::Error;
+use crate::client::requests::lookups::Lookups;
 use crate::client::settings::config::Config;
-use crate::client::waits::writes::LeadingWait;
 use crate::cluster::Address;
-use crate::command::{CommandCache, CommandTraits};
+use crate::command::{Binding, CommandCache, CommandTraits};
 
 /// The most requests whose servers are remembered for a driver that does not ask for them.
 const MAX_PEERS: usize = 1 << 16;
@@ -21,17 +22,20 @@ const MAX_PEERS: usize = 1 << 16;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Requests {
     /// Requests and sessions share one sequence of IDs.
-    last_id: u64,
-    commands: CommandCache,
+    pub(crate) last_id: u64,
+    pub(crate) commands: CommandCache,
+    pub(crate) lookups: Lookups,
     /// The server to which each request was last sent, if the driver wants to know.
     peers: Option<BTreeMap<u64, Address>>,
     pub(crate) scripts: Scripts,
+    pub(crate) releases: Releases,
     pub(crate) references: References,
     pub(crate) node_lists: NodeLists,
-    pub(crate) leading_waits: BTreeMap<u64, LeadingWait>,
     pub(crate) prefix: Option<KeyPrefix>,
     /// The timeout that the driver has set in place of the configured one.
     pub(crate) timeout_ms: Option<u64>,
+    /// When the call that is being submitted began, if it was held back.
+    pub(crate) held_since: Option<u64>,
 }
 
 impl Requests {
@@ -52,20 +56,23 @@ impl Requests {
         self.last_id + 1..self.last_id + 1 + count as u64
     }
 
-    /// Returns the traits of a command that may run on a shared connection.
+    /// Returns the traits of a command that may run outside a session, given whether it follows a write of its
+    /// pipeline.
     #[inline]
-    pub(crate) fn traits(&mut self, argv: &[&[u8]]) -> Result<&CommandTraits, Error> {
-        let traits = self.commands.traits(argv);
+    pub(crate) fn traits(&mut self, argv: &[&[u8]], follows_write: bool) -> Result<&CommandTraits, Error> {
+        let traits = self.commands.traits(argv, &self.lookups.learned);
         match traits.instead {
             Some((name, instead)) => Err(Error::changes_connection(name, instead)),
+            None if traits.binding == Binding::Connection && !follows_write => Err(Error::misplaced_wait(traits.name)),
             None => Ok(traits),
         }
     }
 
     pub(crate) fn may_replace_reply(&self, request: u64) -> bool {
         self.scripts.contains(request)
+            || self.releases.contains(request)
+            || self.lookups.queries.contains_key(&request)
             || self.node_lists.contains_key(&request)
-            || self.leading_waits.contains_key(&request)
             || self.prefix.as_ref().is_some_and(|it| it.changes_reply(request))
     }
 
@@ -74,7 +81,6 @@ impl Requests {
         self.scripts.forget(request);
         self.references.remove(request);
         self.node_lists.remove(&request);
-        self.leading_waits.remove(&request);
         if let Some(prefix) = &mut self.prefix {
             prefix.forget(request);
         }

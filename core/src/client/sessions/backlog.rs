@@ -123,6 +123,13 @@ impl Backlog {
         self.deadlines.first().map(|(at, _)| *at).filter(|at| *at < u64::MAX)
     }
 
+    pub(crate) fn requests(&self) -> impl Iterator<Item = &PendingRequest> {
+        let commands = self.callers.values().flat_map(|caller| &caller.commands);
+        commands
+            .map(|(pending, _)| pending)
+            .filter(|pending| self.owners.contains_key(&pending.request))
+    }
+
     pub(crate) fn count_requests(&self) -> usize {
         self.owners.len()
     }

@@ -7,11 +7,13 @@ use crate::client::connections::command_queue::{INTERNAL, PendingRequest, Reques
 use crate::client::connections::connection::{Connection, Purpose, State};
 use crate::client::connections::pending_outputs::{Queued, UNBOUNDED};
 use crate::client::connections::pool::Connections;
+use crate::client::connections::written_keys::WrittenKeys;
 use crate::client::context::Context;
 use crate::client::reports::error::{Error, MovedSlot};
-use crate::client::waits::shared::SharedWaits;
+use crate::client::settings::config::Config;
 use crate::cluster::{Address, Redirect, key_slot};
-use crate::command::{Binding, CommandName, keys_of, spans_shards};
+use crate::command::{Binding, CommandName, keys_of, needs_all_shards, spans_shards};
+use crate::random::Random;
 use crate::resp::{Decoder, write_command};
 
 /// The state that a session's commands have set on its connection.
@@ -23,7 +25,6 @@ pub(crate) struct SessionState {
     is_in_multi: bool,
     /// The number of commands since `MULTI`.
     queued: u32,
-    has_queued_write: bool,
     is_monitoring: bool,
     /// Whether a command has failed or was cancelled, so that the flags above may be wrong.
     has_error: bool,
@@ -33,7 +34,6 @@ pub(crate) struct SessionState {
 
 impl SessionState {
     fn record(&mut self, pending: &PendingRequest) {
-        self.has_queued_write |= self.is_in_multi && pending.may_write;
         match pending.name {
             "watch" => self.is_watching = true,
             "unwatch" if !self.is_in_multi => self.is_watching = false,
@@ -42,7 +42,6 @@ impl SessionState {
                 self.is_in_multi = false;
                 self.is_watching = false;
                 self.queued = 0;
-                self.has_queued_write = false;
             }
             "monitor" => self.is_monitoring = true,
             _ => self.queued += u32::from(self.is_in_multi),
@@ -143,7 +142,10 @@ struct Session {
     shared_requests: Vec<u64>,
     /// The one among them that its later commands wait for.
     broadcast: Option<PendingRequest>,
-    has_broadcast_write: bool,
+    /// Whether it has written over another socket than its present one, so that `WAIT` would miss that.
+    has_written_elsewhere: bool,
+    /// In a cluster, the keys that it has written since its last `WAIT`.
+    written_keys: WrittenKeys,
 }
 
 impl Session {
@@ -191,11 +193,14 @@ impl Session {
         if cx.connections[old].socket.is_outdated {
             cx.connections.drain(old);
         }
-        let slot = cx.connections[old].slot;
+        self.has_written_elsewhere |=
+            matches!(purpose, Purpose::Session(id) if cx.connections[old].socket.last_write > id);
+        let (slot, has_written) = (cx.connections[old].slot, cx.connections[old].has_written);
         let connection = &mut cx.connections[new];
         connection.purpose = purpose;
         connection.slot = slot;
         connection.is_owner_known = node.is_some();
+        (connection.has_sent, connection.has_written) = (false, has_written);
         node.inspect(|node| connection.address.clone_from(node));
         self.index = new;
     }
@@ -204,8 +209,6 @@ impl Session {
 /// Which connections carry a session's command.
 pub(crate) enum Route {
     Own,
-    /// A `WAIT` that follows no write of the session, and so refers to those of the client.
-    SharedWait,
     /// The router's, after it has waited for its turn on this connection.
     Broadcast(usize),
 }
@@ -227,17 +230,34 @@ pub(crate) struct Place {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Sessions(BTreeMap<u64, Session>);
+pub(crate) struct Sessions {
+    all: BTreeMap<u64, Session>,
+    /// The number of backoffs in a row after rejected sessions, the start of the first, and the end of the latest.
+    rejections: u32,
+    rejected_since: u64,
+    retry_at: u64,
+}
 
 impl Sessions {
     /// Starts a session, and returns its connection.
-    pub(crate) fn begin(&mut self, connections: &mut Connections, id: u64) -> usize {
-        let index = connections.dedicated();
+    pub(crate) fn begin(&mut self, connections: &mut Connections, id: u64, now: u64) -> usize {
+        let must_wait = now < self.retry_at;
+        let index = if must_wait {
+            connections.existing_or_new(None, Purpose::Dedicated)
+        } else {
+            connections.dedicated()
+        };
         let connection = &mut connections[index];
+        if must_wait {
+            connection.state = State::Disconnected {
+                retry_at: self.retry_at,
+            };
+        }
+        (connection.has_sent, connection.has_written) = (false, false);
         connection.purpose = Purpose::Session(id);
         connection.slot = None;
         connection.is_owner_known = false;
-        self.0.insert(
+        self.all.insert(
             id,
             Session {
                 index,
@@ -247,13 +267,24 @@ impl Sessions {
         index
     }
 
-    pub(crate) fn contains(&self, id: u64) -> bool {
-        self.0.contains_key(&id)
+    /// Delays the next sessions, so that a caller who starts again at once does not flood a server that rejects them.
+    /// Returns for how many milliseconds sessions have been rejected.
+    pub(crate) fn back_off(&mut self, config: &Config, random: &mut Random, now: u64) -> u64 {
+        if now >= self.retry_at {
+            let is_repeated = self.retry_at > 0 && now - self.retry_at <= config.max_backoff_ms;
+            (self.rejections, self.rejected_since) = if is_repeated {
+                (self.rejections.saturating_add(1), self.rejected_since)
+            } else {
+                (0, now)
+            };
+            self.retry_at =
+                now.saturating_add(random.backoff(config.backoff_ms, config.max_backoff_ms, self.rejections));
+        }
+        now.saturating_sub(self.rejected_since)
     }
 
-    /// Returns a session's connection, unless the session has written.
-    pub(crate) fn connection_before_writes(&self, id: u64) -> Option<usize> {
-        self.0.get(&id).filter(|it| !it.has_written).map(|it| it.index)
+    pub(crate) fn is_in_multi(&self, id: u64) -> bool {
+        self.all.get(&id).is_some_and(|session| session.state.is_in_multi)
     }
 
     /// Checks that a session accepts a command, and chooses its connections.
@@ -264,42 +295,40 @@ impl Sessions {
         pending: &PendingRequest,
         argv: &[&[u8]],
     ) -> Result<Route, Error> {
-        let session = self.0.get_mut(&id).ok_or(Error::UnknownSession(id))?;
+        let session = self.all.get_mut(&id).ok_or(Error::UnknownSession(id))?;
         let (connection, state) = (&cx.connections[session.index], session.state);
         let has_no_node = cx.cluster.is_some() && connection.slot.is_none() && !state.is_monitoring;
         let can_broadcast = has_no_node && !state.is_in_multi && !session.may_be_in_multi;
         session.awaits_end &= !matches!(pending.name, "exec" | "discard");
         match pending.binding {
-            _ if state.is_broken || session.awaits_end => Err(Error::SessionLost(connection.address.clone())),
-            Binding::Connection if state.has_queued_write => Err(Error::WaitInTransaction),
-            Binding::Connection if !session.has_written => match (state.is_in_multi, session.has_broadcast_write) {
-                (true, true) => Err(Error::WaitInTransaction),
-                (true, false) => Ok(Route::Own),
-                (false, true) => Ok(Route::Broadcast(session.index)),
-                (false, false) => {
-                    session.shared_requests.push(pending.request);
-                    Ok(Route::SharedWait)
-                }
-            },
+            _ if state.is_broken || session.awaits_end => {
+                Err(connection.ending(Error::SessionLost(connection.address.clone())))
+            }
+            Binding::Connection if state.is_in_multi || !session.has_written || session.has_written_elsewhere => {
+                Err(Error::misplaced_wait(pending.name))
+            }
+            _ if cx.cluster.is_some() && state.is_in_multi && needs_all_shards(pending.name) => {
+                Err(Error::spans_shards(pending.name))
+            }
             _ if can_broadcast && spans_shards(pending.name) && keys_of(argv).is_ok() => {
-                session.has_broadcast_write |= pending.may_write;
+                session.has_written_elsewhere |= pending.may_write;
                 Ok(Route::Broadcast(session.index))
+            }
+            // A script that is loaded on the session's node serves that session.
+            _ if cx.cluster.is_some() && needs_all_shards(pending.name) && !pending.name.contains('|') => {
+                Err(Error::spans_shards(pending.name))
             }
             _ => Ok(Route::Own),
         }
     }
 
     /// Lets sessions go on whose broadcast has ended. Returns one whose turn has come, with its encoded command.
-    pub(crate) fn next_broadcast(
-        &mut self,
-        cx: &mut Context<'_>,
-        waits: &SharedWaits,
-    ) -> Option<(PendingRequest, Vec<u8>)> {
+    pub(crate) fn next_broadcast(&mut self, cx: &mut Context<'_>) -> Option<(PendingRequest, Vec<u8>)> {
         let routed = &mut cx.cluster.as_mut()?.routed;
-        for session in self.0.values_mut() {
+        for session in self.all.values_mut() {
             session
                 .broadcast
-                .take_if(|it| routed.router_request(it.request).is_none() && !waits.contains(it.request));
+                .take_if(|it| routed.router_request(it.request).is_none());
             let connection = &mut cx.connections[session.index];
             let is_ready = session.broadcast.is_none() && connection.state == State::Ready;
             match connection
@@ -310,6 +339,7 @@ impl Sessions {
                 Some(&first) if first.request != INTERNAL => {
                     session.shared_requests.push(first.request);
                     session.broadcast = Some(first);
+                    connection.has_sent = true;
                     return Some((first, connection.queue.detach_first()?));
                 }
                 Some(_) => {
@@ -322,17 +352,20 @@ impl Sessions {
         None
     }
 
-    /// Stops waiting for a request, if it is a broadcast. Returns it with its session's connection.
-    pub(crate) fn end_broadcast(&mut self, request: u64) -> Option<(usize, PendingRequest)> {
-        let mut sessions = self.0.values_mut();
-        sessions.find_map(|session| Some((session.index, session.broadcast.take_if(|it| it.request == request)?)))
+    /// Stops waiting for a request, if it is a broadcast. Returns its session's connection.
+    pub(crate) fn end_broadcast(&mut self, request: u64) -> Option<usize> {
+        let mut sessions = self.all.values_mut();
+        sessions.find_map(|session| {
+            session
+                .broadcast
+                .take_if(|it| it.request == request)
+                .map(|_| session.index)
+        })
     }
 
     /// Call this when a request ends without a reply. A broadcast may still run, so later commands could overtake it.
     pub(crate) fn abandon_broadcast(&mut self, cx: &mut Context<'_>, request: u64) {
-        if let Some((index, broadcast)) = self.end_broadcast(request)
-            && broadcast.binding != Binding::Connection
-        {
+        if let Some(index) = self.end_broadcast(request) {
             self.interrupt(cx, index);
         }
     }
@@ -346,11 +379,15 @@ impl Sessions {
         pending: &mut PendingRequest,
         argv: &[&[u8]],
     ) -> Option<Place> {
-        let session = self.0.get_mut(&id)?;
+        let session = self.all.get_mut(&id)?;
         let (connection, state) = (&mut cx.connections[session.index], session.state);
         let is_stateless = cx.cluster.is_some() && (state.is_clean() || state.is_multi_deferred);
         let can_move = is_stateless && connection.slot.is_none() && connection.queue.is_empty();
-        if let Some(slot) = cx.cluster.as_ref().and_then(|_| Some(key_slot(keys_in(argv).first()?))) {
+        let keys = cx
+            .cluster
+            .as_ref()
+            .and_then(|it| it.routed.router().learned().keys(argv).ok());
+        if let Some(slot) = keys.and_then(|keys| Some(key_slot(argv[keys.first()?.index as usize]))) {
             pending.is_fence = is_stateless && !session.has_written;
             if connection.slot.is_none() && !can_move && !state.is_monitoring {
                 session.late_key = Some(pending.request);
@@ -364,7 +401,12 @@ impl Sessions {
         }
         session.record_opening(pending, argv);
         session.has_written |= pending.may_write;
+        if pending.may_write && cx.cluster.is_some() {
+            session.written_keys.extend(keys_in(argv));
+        }
         pending.is_in_multi = state.is_in_multi;
+        pending.has_effect &= pending.name == "exec"
+            || !(state.is_in_multi || matches!(pending.name, "watch" | "unwatch" | "multi" | "monitor"));
         if pending.name == "exec" {
             session.last_exec = pending.request;
         }
@@ -393,7 +435,7 @@ impl Sessions {
         follows_multi: bool,
         argv: &[&[u8]],
     ) {
-        let Some(session) = self.0.get_mut(&id) else { return };
+        let Some(session) = self.all.get_mut(&id) else { return };
         let index = session.index;
         let asking = session.moved.as_mut().map_or(Some(false), |moved| {
             moved.needs_asking(pending.name, follows_multi, argv)
@@ -409,14 +451,21 @@ impl Sessions {
         if cx.cluster.is_some() && cx.connections[index].slot.is_none() {
             session.record_keyless(&pending, argv);
         }
+        let written = if pending.binding == Binding::Connection {
+            core::mem::take(&mut session.written_keys)
+        } else {
+            WrittenKeys::default()
+        };
+        let (checks, check_bytes) = written.into_checks(session.moved.is_some());
         let keyless = if follows_multi {
             session.keyless_before(pending.request)
         } else {
             None
         };
-        let skip = prefix.clone().count() as u32 + keyless.map_or(0, |it| it.count);
+        let skip = checks + prefix.clone().count() as u32 + keyless.map_or(0, |it| it.count);
         cx.connections
             .push(index, PendingRequest { skip, ..pending }, cx.now, |buffer| {
+                buffer.extend(check_bytes);
                 prefix.for_each(|(name, _)| write_command(&[name.as_bytes()], buffer));
                 buffer.extend(keyless.iter().flat_map(|it| &it.bytes));
                 write_command(argv, buffer);
@@ -424,7 +473,7 @@ impl Sessions {
     }
 
     /// Handles `MOVED` or `ASK` for the first command of a connection. A session that has nothing on this node follows
-    /// a migration, or goes to the node of a late first key; any other ends.
+    /// its first key; any other ends.
     pub(crate) fn redirected(&mut self, cx: &mut Context<'_>, index: usize, first: PendingRequest, redirect: Redirect) {
         let is_ask = matches!(redirect, Redirect::Ask { .. });
         let connection = &mut cx.connections[index];
@@ -438,10 +487,11 @@ impl Sessions {
         connection.pop();
         let id = connection.session().unwrap_or(INTERNAL);
         let (Redirect::Moved { slot, address } | Redirect::Ask { slot, address }, Some(session)) =
-            (redirect, self.0.get_mut(&id))
+            (redirect, self.all.get_mut(&id))
         else {
             return;
         };
+        let is_first_slot = connection.slot == Some(slot);
         let is_late = session.late_key == Some(first.request);
         let requeues = session.keyless_before(first.request).is_some();
         let is_aborted = session.may_be_in_multi || (requeues && session.last_failed >= session.keyless_since);
@@ -451,7 +501,9 @@ impl Sessions {
         let opening = session.opening.take_if(|_| is_ask || !is_late);
         let is_repeatable = first.name == "exec" && is_ask && is_intact;
         let opening = if is_repeatable { opening } else { None };
-        if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || is_late || session.moved.is_some())
+        if !can_follow
+            || (first.name == "exec" && opening.is_none())
+            || !(is_ask || is_late || is_first_slot || session.moved.is_some())
         {
             let cause = if is_ask {
                 MovedSlot::Migrating { slot, to: address }
@@ -494,7 +546,7 @@ impl Sessions {
 
     fn fail_moved(&mut self, cx: &mut Context<'_>, index: usize, pending: &PendingRequest, moved: MovedSlot) {
         let address = cx.connections[index].address.clone();
-        let error = Error::SessionMoved { address, moved };
+        let error = cx.connections[index].ending(Error::SessionMoved { address, moved });
         cx.outbox.fail(pending, error.clone());
         self.end_with(cx, index, &error);
     }
@@ -506,16 +558,28 @@ impl Sessions {
         self.end_with(cx, index, &error);
     }
 
-    fn end_with(&mut self, cx: &mut Context<'_>, index: usize, error: &Error) {
+    /// Breaks a session, unless this request has been sent.
+    pub(crate) fn interrupt_before(&mut self, cx: &mut Context<'_>, id: u64, request: u64) {
+        let Some(index) = self.all.get(&id).map(|session| session.index) else {
+            return;
+        };
+        let queue = &mut cx.connections[index].queue;
+        if queue.find(request).is_some_and(|pending| !queue.is_sent(&pending)) {
+            self.interrupt(cx, index);
+        }
+    }
+
+    /// Breaks the session on a connection, and fails its unsent commands with `error`.
+    pub(crate) fn end_with(&mut self, cx: &mut Context<'_>, index: usize, error: &Error) {
         let connection = &mut cx.connections[index];
         if let Some(id) = connection.session()
             && self
-                .0
+                .all
                 .get_mut(&id)
                 .is_some_and(|session| !core::mem::replace(&mut session.state.is_broken, true))
         {
             for (pending, _) in connection.queue.extract(|_, is_sent| !is_sent) {
-                cx.outbox.fail(&pending, error.clone());
+                cx.outbox.fail(&pending, connection.ending(error.clone()));
             }
             cx.outbox.push(Queued::Ended(id));
         }
@@ -523,7 +587,7 @@ impl Sessions {
 
     /// Call this when a command has failed, so that its recorded effect may be missing.
     pub(crate) fn command_failed(&mut self, connection: &Connection, pending: &PendingRequest) {
-        if let Some(session) = connection.session().and_then(|id| self.0.get_mut(&id)) {
+        if let Some(session) = connection.session().and_then(|id| self.all.get_mut(&id)) {
             session.state.has_error = true;
             session.last_failed = session.last_failed.max(pending.request);
             // A server that refuses `EXEC` still ends the transaction.
@@ -536,7 +600,7 @@ impl Sessions {
     pub(crate) fn prepare_cancel(&mut self, connection: &mut Connection, request: u64) -> Option<AfterCancel> {
         let (id, pending) = (connection.session()?, connection.queue.find(request)?);
         self.command_failed(connection, &pending);
-        let (session, queue) = (self.0.get_mut(&id)?, &connection.queue);
+        let (session, queue) = (self.all.get_mut(&id)?, &connection.queue);
         if queue.is_sent(&pending) {
             return pending.waits_for_data().then_some(AfterCancel::Close);
         }
@@ -549,7 +613,7 @@ impl Sessions {
 
     /// Removes a session. Returns its connection, its state, and its requests elsewhere.
     pub(crate) fn remove(&mut self, id: u64) -> Result<(usize, SessionState, Vec<u64>), Error> {
-        let session = self.0.remove(&id).ok_or(Error::UnknownSession(id))?;
+        let session = self.all.remove(&id).ok_or(Error::UnknownSession(id))?;
         Ok((session.index, session.state, session.shared_requests))
     }
 }

@@ -143,7 +143,7 @@ pub struct Config {
     pub sentinel_tls: Option<bool>,
     /// The name that the certificates of all sentinels must have. Default none, which means each one's host.
     pub sentinel_tls_name: Option<String>,
-    /// How long a sentinel may take to connect and answer before the next is asked, in milliseconds. The server that it
+    /// How long a sentinel may take to connect and answer, in milliseconds. The server that it
     /// names gets twice as long. At least 1; default 500.
     pub sentinel_timeout_ms: u64,
     /// The maximum number of redirects that a cluster's command follows. Default 16.

@@ -34,7 +34,7 @@ pub enum UrlError {
     #[error("a Sentinel URL needs a master name: add ?master=NAME")]
     NoMaster,
     /// The read policy is unknown.
-    #[error("unknown read policy {0:?}; expected primary, replica, any or zone:NAME")]
+    #[error("unknown read policy {0:?}; the option reads takes primary, replica, any or zone:NAME")]
     Reads(String),
     /// The URL of a standalone server lists several addresses.
     #[error("a URL with several addresses must begin with redis-sentinel:// or redis-cluster://")]
@@ -172,7 +172,11 @@ impl Config {
         } else if !database.is_empty() {
             config.database = database.parse().map_err(|_| UrlError::Database(database.into()))?;
         }
+        let in_path = (!is_unix && !database.is_empty()).then_some(config.database);
         config.apply_query(options)?;
+        if in_path.is_some_and(|database| database != config.database) {
+            return Err(UrlError::Repeated("db".into()));
+        }
         match &config.servers {
             Servers::Sentinels { name, .. } if name.is_empty() => Err(UrlError::NoMaster),
             _ => Ok(config),

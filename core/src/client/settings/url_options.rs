@@ -184,7 +184,8 @@ impl Config {
         for text in query.split('&').filter(|text| !text.is_empty()) {
             let (name, value) = text.split_once('=').unwrap_or((text, ""));
             let option = Parameter { name, value };
-            let is_same = |earlier: &Parameter<'_>| match canonical(name).ends_with("_ms") && earlier.name != name {
+            let is_same = |earlier: &Parameter<'_>| match canonical(name).ends_with("_ms") && name != "socket_keepalive"
+            {
                 true => earlier.milliseconds() == option.milliseconds(),
                 false if canonical(name) == "fail_fast" => earlier.fails_fast() == option.fails_fast(),
                 false => earlier.value == value,

@@ -61,10 +61,7 @@ impl ClientList {
     pub(crate) fn find(&self, socket: &Socket, config: &Config, asked_at: u64, now: u64) -> Finding {
         // After a restart or a failover, another client may have the same ID. Without a `run_id`, its age gives it away.
         let least_age = asked_at.saturating_sub(socket.ready_at).saturating_sub(ROUNDING_MS);
-        let most_age = now
-            .saturating_sub(socket.ready_at)
-            .saturating_add(config.connect_timeout_ms)
-            .saturating_add(ROUNDING_MS);
+        let most_age = now.saturating_sub(socket.requested_at).saturating_add(ROUNDING_MS);
         let entry = socket.handshake.client_id.and_then(|id| self.0.get(&id));
         match entry.filter(|entry| (least_age..=most_age).contains(&entry.age_ms)) {
             None => Finding::Unknown,
@@ -92,6 +89,15 @@ mod tests {
             let list = ClientList::parse(Some(reply.as_bytes())).expect("a list");
             assert_eq!(list.is_complete(&witness), expected, "{reply}");
         }
+    }
+
+    #[test]
+    fn a_socket_whose_handshake_was_read_late_is_recognized() {
+        let config = Config::default();
+        let mut socket = Socket::new(&config.limits);
+        (socket.handshake.client_id, socket.ready_at) = (Some(7), 9_000);
+        let list = ClientList::parse(Some(b"id=7 age=14 idle=5 flags=b\n")).expect("a list");
+        assert_eq!(list.find(&socket, &config, 14_000, 14_010), Finding::Busy);
     }
 
     #[test]

@@ -11,12 +11,13 @@ use crate::client::connections::connection::{Connection, Purpose, State, earlier
 use crate::client::connections::pool::Connections;
 use crate::client::requests::large_values::References;
 use crate::client::settings::config::{Config, LOOKUP_INTERVAL_MS, SUSPECT_AFTER_MS, Servers};
-use crate::client::waits::shared::SharedWaits;
 use crate::cluster::Address;
 
 /// The slowest upload that is not taken for a dead server: about 1 Mbit/s.
 const MIN_UPLOAD_BYTES_PER_MS: u64 = 131;
 
+/// The silence after which reads leave a replica, in milliseconds.
+pub(crate) const REPLICA_SILENCE_MS: u64 = 700;
 /// How often the silence limit may double for a slow read.
 const MAX_SILENCE_DOUBLINGS: u32 = 8;
 
@@ -37,7 +38,6 @@ pub(crate) struct Timers<'a> {
     pub(crate) config: &'a Config,
     pub(crate) cluster: Option<&'a Cluster>,
     pub(crate) references: &'a References,
-    pub(crate) waits: &'a SharedWaits,
     pub(crate) last: LastChecks,
 }
 
@@ -76,7 +76,6 @@ impl Timers<'_> {
             _ if limit == 0 || connection.is_retired || (connection.is_dedicated() && may_block()) => return None,
             // Discovery has its own timers.
             Purpose::Discovery { .. } => return None,
-            _ if connection.queue.first().is_some_and(PendingRequest::is_shared_wait) => return None,
             // Messages may be rare, so the server gets a `PING` at half the limit.
             Purpose::Subscriptions | Purpose::NodeEvents
                 if !connection.queue.has_in_flight() && !connection.subscribed.is_empty() =>
@@ -88,6 +87,10 @@ impl Timers<'_> {
                 if connection.queue.iter().any(|pending| self.outlasts_silence(pending)) =>
             {
                 return None;
+            }
+            // Another server has the same data.
+            _ if connection.reads_from_replica() => {
+                limit.min(REPLICA_SILENCE_MS) << connection.silence_timeouts.min(MAX_SILENCE_DOUBLINGS)
             }
             // A read that takes longer than the limit would otherwise be repeated until its deadline.
             _ => limit.saturating_mul(1 << connection.silence_timeouts.min(MAX_SILENCE_DOUBLINGS)),
@@ -135,10 +138,10 @@ impl Timers<'_> {
 
     /// Returns whether a caller still waits for a reply on a connection.
     pub(crate) fn has_caller(&self, connection: &Connection) -> bool {
-        connection.queue.iter().any(|pending| match pending.kind {
-            RequestKind::Wait(send) => self.waits.has_caller(send),
-            _ => caller_request(self.cluster, connection, pending).request != INTERNAL,
-        })
+        connection
+            .queue
+            .iter()
+            .any(|pending| caller_request(self.cluster, connection, pending).request != INTERNAL)
     }
 
     /// Returns when this connection next needs a round of health checks.

@@ -13,6 +13,6 @@ pub use plan::{Part, Plan, PlanError, Scope, plan};
 pub use pubsub::{ShardSubscriptions, SubscriptionOutput};
 pub use read::{ReadPolicy, ReadRouter};
 #[cfg(feature = "client")]
-pub(crate) use router::{IDS_PER_COMMAND, scan_cursor, scan_restart_cursor};
+pub(crate) use router::IDS_PER_COMMAND;
 pub use router::{RouteError, Router, RouterConfig, RouterOutput};
 pub use serve::{Asked, Decision, Owner, SlotServing, decide};

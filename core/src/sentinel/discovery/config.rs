@@ -11,9 +11,9 @@ use super::super::{Address, Millis};
 pub struct Config {
     /// The master name under which the sentinels monitor the primary.
     pub name: String,
-    /// The addresses of the initial sentinels, in query order. At least one.
+    /// The addresses of the initial sentinels. At least one.
     pub sentinels: Vec<Address>,
-    /// The time to connect to a sentinel and get its replies before trying the next one. Default 500 ms; at least 1.
+    /// The time to connect to a sentinel and get its replies. Default 500 ms; at least 1.
     pub sentinel_timeout_ms: Millis,
     /// The time to connect to a server and verify its role. Default 1,000 ms; at least 1.
     pub node_timeout_ms: Millis,

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::super::{Address, LinkId, Millis};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
-use super::promotions::{PROMOTED, SPARE_RETRY_MS};
+use super::promotions::{PROMOTED, SPARE_RETRY_MS, STAGES};
 use super::replies;
 
 /// The Pub/Sub channels that a discovery subscribes to, named exactly as sentinels publish them.
@@ -44,7 +44,7 @@ impl Listening {
 
 impl Discovery {
     pub(super) fn listen_if_due(&mut self) {
-        let limit = self.promotions.listeners(self.now).unwrap_or(self.config.listeners);
+        let limit = self.promotions.listeners().unwrap_or(self.config.listeners);
         // The driver may not have seen the `Connect` of one that is still opening.
         while self.listening.listeners.len() > limit
             && let Some(surplus) = self.listening.listeners.pop_if(|last| last.give_up_at.is_none())
@@ -96,6 +96,16 @@ impl Discovery {
             if self.promotions.is_on && !self.promotions.is_granted {
                 self.send(link, &["SUBSCRIBE", PROMOTED]);
             }
+            if self.promotions.is_on {
+                self.send(link, &[&["SUBSCRIBE"], &STAGES[..]].concat());
+            }
+            // A switch may have been announced while no subscription was open.
+            if self.listening.attempts > 0
+                && (self.promotions.is_on || self.listening.count_connected() == 1)
+                && self.primary.is_some()
+            {
+                self.check_primary();
+            }
         }
     }
 
@@ -132,6 +142,9 @@ impl Discovery {
     /// Handles a published message. A switch only triggers a check, because a sentinel that was partitioned may publish
     /// outdated changes.
     pub(super) fn handle_message(&mut self, link: LinkId, channel: &str, payload: &[u8]) {
+        if self.promotions.is_on && STAGES.contains(&channel) {
+            return self.handle_stage(channel, payload);
+        }
         let switch = match channel {
             PROMOTED if self.promotions.is_on => replies::promotion(payload),
             _ => replies::switch(payload).filter(|_| channel == CHANNELS[0]),
@@ -154,10 +167,11 @@ impl Discovery {
             self.restart_round(&to);
         }
         self.trace(|| Trace::SwitchHeard { to });
-        // Query this sentinel first: the others may not know of the switch yet.
+        // The others may not know of the switch yet.
         let mut listeners = self.listening.listeners.iter();
         if let Some(listener) = listeners.find(|listener| listener.link == link) {
             self.rounds.put_first(&listener.sentinel);
+            self.rounds.knowledge.announcer = Some(listener.sentinel.clone());
         }
         self.check_primary();
     }

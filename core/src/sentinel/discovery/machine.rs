@@ -7,7 +7,7 @@ use super::super::{Address, LinkId, Millis};
 use super::config::{Config, Stale};
 use super::error::{Error, Failure};
 use super::listen::Listening;
-use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
+use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Skipped, Trace};
 use super::promotions::Promotions;
 use super::replies::{self, Instance, Role};
 use super::review::Review;
@@ -211,7 +211,7 @@ impl Discovery {
         let kind = self.links.remove(&link).ok_or(Error::UnknownLink(link))?;
         self.now = now;
         match kind {
-            Link::Ask => self.sentinel_unreachable(),
+            Link::Ask => self.end_ask(link, Some(Skipped::Silent)),
             Link::Listen => self.listen_lost(link),
             Link::Probe(request) => self.probe_unreachable(request),
             Link::HandedOut { .. } => {}
@@ -303,7 +303,7 @@ impl Discovery {
         self.primary.as_ref()
     }
 
-    /// Returns the known sentinels, in the order in which they will be queried next.
+    /// Returns the known sentinels, first the one whose answer was last followed.
     pub fn sentinels(&self) -> &[Address] {
         &self.rounds.sentinels
     }
@@ -329,7 +329,7 @@ impl Discovery {
             .chain(probes)
             .chain(round)
             .chain(listening)
-            .chain(self.promotions.next_tick(self.now))
+            .chain(self.promotions.failover.as_ref().map(|(_, until)| *until))
             .chain(self.next_check())
             .min()
     }
@@ -348,6 +348,7 @@ impl Discovery {
     // ---- steps that follow every input
 
     fn advance(&mut self) {
+        self.advance_round();
         if self.next_check().is_some_and(|at| self.now >= at) {
             self.check_primary();
         }
@@ -358,6 +359,7 @@ impl Discovery {
     fn expire(&mut self) {
         self.expire_round();
         self.expire_listeners();
+        self.promotions.failover.take_if(|(_, until)| *until <= self.now);
         let now = self.now;
         let late = |request: &Request| request.probe.as_ref().is_some_and(|probe| now >= probe.give_up_at);
         let late: Vec<RequestId> = self
@@ -487,7 +489,7 @@ impl Discovery {
                 ReadPreference::Any => &mut self.any_balancer,
                 _ => &mut self.replica_balancer,
             };
-            let order = selection::candidates(
+            let mut order = selection::candidates(
                 &self.config,
                 balancer,
                 *self.start_offset,
@@ -495,6 +497,7 @@ impl Discovery {
                 primary,
                 replicas,
             );
+            order.sort_by_key(|candidate| self.promotions.is_avoided(&candidate.address, self.now));
             if order.is_empty() {
                 self.requests[at].failure = Some(Failure::NoReplica { known: replicas.len() });
             }
@@ -685,6 +688,7 @@ impl Discovery {
             return;
         }
         let from = self.primary.replace(address.clone());
+        self.promotions.failover.take_if(|(failing, _)| !failing.same(address));
         let to = address.clone();
         self.push(Output::PrimaryChanged { from, to });
         let address = address.clone();

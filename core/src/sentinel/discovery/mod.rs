@@ -37,7 +37,7 @@
 //!             let reply = match &*argv[0] {
 //!                 b"ROLE" => vec![bulk("master"), Value::Integer(0), Value::Array(vec![].into())],
 //!                 _ if &*argv[1] == b"GET-MASTER-ADDR-BY-NAME" => vec![bulk("10.0.0.1"), bulk("6379")],
-//!                 _ => vec![],                                                    // SENTINEL SENTINELS: no others
+//!                 _ => vec![],                                                    // no other sentinels, no epoch
 //!             };
 //!             discovery.reply(link, &Value::Array(reply.into()), 0)?;
 //!         }
@@ -51,10 +51,12 @@
 //!
 //! # Rules
 //!
-//! The rules follow the Sentinel client guidelines in the Redis documentation:
+//! The rules follow the Sentinel client guidelines in the Redis documentation, but those believe the first answer, and
+//! so write to a replaced primary during a partition.
 //!
-//! - Sentinels are queried in order, each with a short timeout. The one that answers is queried first next time. One
-//!   that does not know the master name is skipped.
+//! - All sentinels are asked at once, and the configuration with the highest epoch is followed. If epochs cannot be
+//!   read, the majority is. Once half of the sentinels agree, the others get only 20 ms more.
+//! - A minority cannot lead back to an older configuration.
 //! - The reported server must confirm its role with `ROLE`. Otherwise discovery starts again after a backoff.
 //! - When the primary changes, connections to the old one are invalidated ([`Output::Invalidate`]), and unaffected ones
 //!   are kept.
@@ -66,9 +68,10 @@
 //! There is no connection pool. A dead subscription cannot be distinguished from an idle one, so correctness does not
 //! depend on subscriptions.
 //!
-//! A sentinel that names a dead server, or one with the wrong role, is queried last. Of the learned sentinels that are
+//! A sentinel that names a dead server, or one with the wrong role, loses the next tie. Of the learned sentinels that are
 //! reported as down or omitted, only four are kept, at the end of the list.
 
+mod answers;
 mod config;
 mod error;
 mod listen;
@@ -78,6 +81,8 @@ mod promotions;
 mod replies;
 mod review;
 mod round;
+#[cfg(feature = "serde")]
+mod saved;
 mod selection;
 
 pub use config::{Config, Stale};

@@ -134,7 +134,7 @@ pub enum Output {
 pub enum Trace {
     /// A sentinel was skipped.
     SentinelSkipped { sentinel: Address, reason: Skipped },
-    /// A sentinel reported the primary's address, and is queried first from now on.
+    /// The answer of this sentinel is followed.
     SentinelAnswered { sentinel: Address, primary: Address },
     /// A sentinel reported another sentinel that was not known yet.
     SentinelLearned { sentinel: Address },

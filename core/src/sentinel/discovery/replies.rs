@@ -49,9 +49,24 @@ pub(super) fn instances(reply: &Value) -> Option<Vec<Instance>> {
     Some(entries.iter().filter_map(instance).collect())
 }
 
-/// Parses one instance from a flat array of names and values (RESP2) or from a map (RESP3).
-fn instance(entry: &Value) -> Option<Instance> {
-    let field = |name: &str| match entry {
+/// Parses the configuration epoch in the reply to `SENTINEL MASTER`.
+pub(super) fn epoch(reply: &Value) -> Option<u64> {
+    field(reply, "config-epoch")?.parse().ok()
+}
+
+/// Returns whether the reply to `SENTINEL MASTER` comes from the leader of a failover that has no new primary yet.
+pub(super) fn is_promoting(reply: &Value) -> bool {
+    match field(reply, "failover-state") {
+        Some("select_slave" | "send_slaveof_noone" | "wait_promotion") => true,
+        // An ordered failover needs no election.
+        Some("wait_start") => field(reply, "flags").is_some_and(|flags| flags.contains("force_failover")),
+        _ => false,
+    }
+}
+
+/// Returns a field of an instance, from a flat array of names and values (RESP2) or from a map (RESP3).
+fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a str> {
+    match entry {
         Value::Array(flat) => {
             let pair = flat.as_chunks().0.iter().find(|[key, _]| text(key) == Some(name));
             pair.and_then(|[_, value]| text(value))
@@ -61,7 +76,11 @@ fn instance(entry: &Value) -> Option<Instance> {
             pair.and_then(|(_, value)| text(value))
         }
         _ => None,
-    };
+    }
+}
+
+fn instance(entry: &Value) -> Option<Instance> {
+    let field = |name: &str| field(entry, name);
     let flags = field("flags").unwrap_or_default();
     let link_up = field("master-link-status").is_none_or(|status| status == "ok");
     let was_never_linked = !link_up && field("master-link-down-time").is_some_and(|time| time.starts_with('-'));
@@ -148,6 +167,12 @@ pub(super) fn promotion(payload: &[u8]) -> Option<Switch<'_>> {
     let mut words = core::str::from_utf8(payload).ok()?.split(' ');
     let to = endpoint(words.nth(2), words.next())?;
     words.nth(1).map(|name| Switch { name, to })
+}
+
+/// Parses `master NAME IP PORT`, the payload of an event about a master.
+pub(super) fn master_of_event(payload: &[u8]) -> Option<(&str, Address)> {
+    let mut words = core::str::from_utf8(payload).ok()?.split(' ');
+    Some((words.nth(1)?, endpoint(words.next(), words.next())?))
 }
 
 fn endpoint(host: Option<&str>, port: Option<&str>) -> Option<Address> {

@@ -1,15 +1,15 @@
-//! Rounds: querying the sentinels in order until one gives a usable answer.
+//! Rounds: asking all sentinels at once, until enough of them have answered.
 
-use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
+use super::answers::{self, Ask, Query};
 use super::config::Config;
-use super::error::{Error, Failure};
+use super::error::Error;
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Skipped, Trace};
-use super::replies::{self, AddressReply, Instance};
-use crate::added::{Added, Discarded};
+use super::replies::{self, AddressReply};
+use crate::added::Discarded;
 use crate::random::Random;
 use crate::resp::Value;
 
@@ -17,19 +17,38 @@ use crate::resp::Value;
 /// answer may come from a partitioned sentinel, so some must be kept, but each dead one costs a timeout.
 const MAX_UNCONFIRMED_SENTINELS: usize = 4;
 
+/// How long a round waits for the other sentinels once half of all agree. Each failover has needed one of that half.
+const GRACE_MS: Millis = 20;
+
 /// The known sentinels and the schedule of rounds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(from = "super::saved::Rounds", into = "super::saved::Rounds")
+)]
 pub(super) struct Rounds {
-    /// The sentinels in query order. The last one to answer comes first.
+    /// The one whose answer was last followed comes first, and wins a tie.
     pub(super) sentinels: Vec<Address>,
     pub(super) current: Option<Round>,
     /// The earliest start of the next round.
-    next_at: Option<Millis>,
+    pub(super) next_at: Option<Millis>,
     /// The number of consecutive failed rounds.
-    failed: u32,
-    #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) trust: Added<Trust, 4>,
+    pub(super) failed: u32,
+    pub(super) trust: Trust,
+    pub(super) knowledge: Knowledge,
+}
+
+/// What earlier rounds and messages tell the next round.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+pub(super) struct Knowledge {
+    /// The epoch and the primary of the configuration that is followed.
+    newest: Option<(u64, Address)>,
+    /// A sentinel that has announced a change, and whose answer is therefore awaited.
+    pub(super) announcer: Option<Address>,
+    /// Whether an ACL forbids `SENTINEL MASTER`. Further attempts would fill the sentinels' ACL logs.
+    are_epochs_hidden: bool,
 }
 
 /// Tracks whether the sentinels' answers led to usable servers.
@@ -50,46 +69,10 @@ pub(super) struct Trust {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Round {
-    /// The sentinels left to query, the current one first.
-    order: VecDeque<Address>,
-    tried: usize,
-    pub(super) link: LinkId,
-    give_up_at: Millis,
-    #[cfg_attr(feature = "serde", serde(rename = "questions"))]
-    queries: Vec<Query>,
-    /// The queries awaiting a reply.
-    #[cfg_attr(feature = "serde", serde(rename = "open"))]
-    pending: VecDeque<Query>,
-    primary: Option<Address>,
-    others: Option<Vec<Address>>,
-    #[cfg_attr(feature = "serde", serde(rename = "living_others"))]
-    live_others: usize,
-    replicas: Option<Vec<Instance>>,
-    /// The number of sentinels that did not know the master name.
-    unknown: usize,
-    most_others: Option<usize>,
-    refused: Option<(Address, alloc::string::String)>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-enum Query {
-    Address,
-    Sentinels,
-    Replicas,
-    /// The older name of `REPLICAS`, the only one that sentinels before Redis 5 and some proxies support.
-    Slaves,
-}
-
-impl Query {
-    fn word(self) -> &'static str {
-        match self {
-            Self::Address => "GET-MASTER-ADDR-BY-NAME",
-            Self::Sentinels => "SENTINELS",
-            Self::Replicas => "REPLICAS",
-            Self::Slaves => "SLAVES",
-        }
-    }
+    pub(super) queries: Vec<Query>,
+    pub(super) asks: Vec<Ask>,
+    /// When it ends without the missing answers.
+    pub(super) decide_at: Option<Millis>,
 }
 
 impl Rounds {
@@ -99,13 +82,14 @@ impl Rounds {
             current: None,
             next_at: None,
             failed: 0,
-            trust: Added::default(),
+            trust: Trust::default(),
+            knowledge: Knowledge::default(),
         }
     }
 
     pub(super) fn next_tick(&self, waiting: bool) -> Option<Millis> {
         match &self.current {
-            Some(round) => Some(round.give_up_at),
+            Some(round) => round.open().map(|ask| ask.give_up_at).chain(round.decide_at).min(),
             None => self.next_at.filter(|_| waiting),
         }
     }
@@ -150,22 +134,8 @@ impl Round {
         self.queries.contains(&Query::Replicas)
     }
 
-    fn failure(self, config: &Config) -> Failure {
-        // Report the most informative failure.
-        if self.unknown > 0 {
-            Failure::NoSuchMaster {
-                name: config.name.clone(),
-                answered: self.unknown,
-                tried: self.tried,
-            }
-        } else if let Some(found) = self.most_others {
-            let expected = config.min_other_sentinels;
-            Failure::TooFewSentinels { expected, found }
-        } else if let Some((sentinel, message)) = self.refused {
-            Failure::SentinelRefused { sentinel, message }
-        } else {
-            Failure::NoSentinelAnswers { tried: self.tried }
-        }
+    pub(super) fn open(&self) -> impl Iterator<Item = &Ask> {
+        self.asks.iter().filter(|ask| ask.link.is_some())
     }
 }
 
@@ -184,58 +154,97 @@ impl Discovery {
         if self.is_review_due() || wants.clone().any(|request| request.preference.wants_replicas()) {
             queries.push(Query::Replicas);
         }
+        queries.extend((!self.rounds.knowledge.are_epochs_hidden).then_some(Query::Epoch));
         self.rounds.next_at = None;
         self.rounds.current = Some(Round {
-            order: self.rounds.sentinels.iter().cloned().collect(),
-            tried: 0,
-            link: 0,
-            give_up_at: 0,
             queries,
-            pending: VecDeque::new(),
-            primary: None,
-            others: None,
-            live_others: 0,
-            replicas: None,
-            unknown: 0,
-            most_others: None,
-            refused: None,
+            asks: Vec::new(),
+            decide_at: None,
         });
-        self.ask_next();
+        self.advance_round();
     }
 
-    /// Connects to the next sentinel, or fails the round if there is none left.
-    fn ask_next(&mut self) {
+    /// Asks the sentinels that the round has not asked yet, and ends it if enough have answered.
+    pub(super) fn advance_round(&mut self) {
         let Some(mut round) = self.rounds.current.take() else {
             return;
         };
-        let Some(sentinel) = round.order.front() else {
-            let failure = round.failure(&self.config);
+        // A sentinel that is cut off reports the others as down, but the client may reach them.
+        let reported = round.asks.iter().flat_map(|ask| ask.others.iter().flatten());
+        let reported = reported
+            .filter(|_| self.config.learn_sentinels)
+            .map(|other| &other.address);
+        for sentinel in Vec::from_iter(self.rounds.sentinels.iter().chain(reported).cloned()) {
+            if round.asks.len() < self.config.max_sentinels
+                && round.asks.iter().all(|ask| !ask.sentinel.same(&sentinel))
+            {
+                let link = self.open(Link::Ask, self.config.map_address(&sentinel), Purpose::Ask);
+                round.asks.push(Ask::new(
+                    sentinel,
+                    link,
+                    self.now.saturating_add(self.config.sentinel_timeout_ms),
+                ));
+            }
+        }
+        let announcer = self.rounds.knowledge.announcer.as_ref();
+        let awaits_announcer = round
+            .open()
+            .any(|ask| announcer.is_some_and(|announcer| announcer.same(&ask.sentinel)));
+        let is_enough =
+            !awaits_announcer && answers::choose(&round.asks).is_some_and(|choice| 2 * choice.votes >= choice.total);
+        round.decide_at = is_enough.then(|| round.decide_at.unwrap_or(self.now.saturating_add(GRACE_MS)));
+        if round.open().next().is_none() || round.decide_at.is_some_and(|at| at <= self.now) {
+            self.end_round(&round);
+        } else {
+            self.rounds.current = Some(round);
+        }
+    }
+
+    fn end_round(&mut self, round: &Round) {
+        round.open().for_each(|ask| self.close(ask.link));
+        self.rounds.knowledge.announcer = None;
+        let Some(choice) = answers::choose(&round.asks) else {
             let again_in_ms = self.rounds.back_off(&self.config, &mut self.random, self.now);
-            self.round_failed(&failure, again_in_ms);
-            return;
+            return self.round_failed(&answers::failure(&round.asks, &self.config), again_in_ms);
         };
-        let address = self.config.map_address(sentinel);
-        round.link = self.open(Link::Ask, address, Purpose::Ask);
-        round.give_up_at = self.now.saturating_add(self.config.sentinel_timeout_ms);
-        round.tried += 1;
-        round.pending.clear();
-        (round.primary, round.others, round.replicas) = (None, None, None);
-        round.live_others = 0;
-        self.rounds.current = Some(round);
+        let newest = &mut self.rounds.knowledge.newest;
+        let primary = match (&*newest, choice.ask.epoch) {
+            // A majority with a lower epoch has been set up anew.
+            (Some((known, primary)), Some(epoch)) if epoch < *known && 2 * choice.votes <= choice.total => {
+                primary.clone()
+            }
+            (_, epoch) => {
+                *newest = epoch.map(|epoch| (epoch, choice.primary.clone()));
+                choice.primary.clone()
+            }
+        };
+        let sentinel = choice.ask.sentinel.clone();
+        self.learn_sentinels(core::slice::from_ref(&sentinel));
+        self.rounds.put_first(&sentinel);
+        self.rounds.trust.is_answer_untested = true;
+        if choice.ask.others.is_some() {
+            self.update_sentinels(&Vec::from_iter(choice.ask.live_others().cloned()));
+        }
+        self.trace(|| Trace::SentinelAnswered {
+            sentinel,
+            primary: choice.primary.clone(),
+        });
+        self.round_answered(round, &primary, choice.ask.replicas.as_deref());
     }
 
     pub(super) fn round_connected(&mut self, link: LinkId) {
-        let Some(round) = self
-            .rounds
-            .current
-            .as_mut()
-            .filter(|round| round.link == link && round.pending.is_empty())
-        else {
-            return;
-        };
-        round.pending.extend(&round.queries);
-        for query in round.queries.clone() {
-            self.ask(link, query);
+        let Some(round) = &mut self.rounds.current else { return };
+        if let Some(ask) = round
+            .asks
+            .iter_mut()
+            .find(|ask| ask.link == Some(link) && ask.pending.is_empty())
+        {
+            ask.pending.extend(&round.queries);
+            round
+                .queries
+                .clone()
+                .into_iter()
+                .for_each(|query| self.ask(link, query));
         }
     }
 
@@ -245,76 +254,45 @@ impl Discovery {
     }
 
     pub(super) fn round_reply(&mut self, link: LinkId, reply: &Value, now: Millis) -> Result<(), Error> {
-        let round = self.rounds.current.as_mut().filter(|round| round.link == link);
-        let Some(round) = round else {
-            return Err(Error::UnknownLink(link));
-        };
-        let Some(query) = round.pending.pop_front() else {
-            return Err(Error::UnexpectedReply(link));
-        };
+        let mut asks = self.rounds.current.iter_mut().flat_map(|round| &mut round.asks);
+        let ask = asks
+            .find(|ask| ask.link == Some(link))
+            .ok_or(Error::UnknownLink(link))?;
+        let query = ask.pending.pop_front().ok_or(Error::UnexpectedReply(link))?;
         self.now = now;
+        let (mut skipped, mut failing) = (None, None);
         match query {
             Query::Address => match replies::address(reply) {
-                AddressReply::At(address) => round.primary = Some(address),
-                AddressReply::Unknown => {
-                    round.unknown += 1;
-                    self.skip_sentinel(Skipped::UnknownName);
-                    return Ok(());
-                }
-                AddressReply::Refused(message) => {
-                    if let Some(sentinel) = round.order.front().cloned() {
-                        round.refused = Some((sentinel, message.clone()));
-                    }
-                    self.skip_sentinel(Skipped::Refused { message });
-                    return Ok(());
-                }
+                AddressReply::At(address) => ask.primary = Some(address),
+                AddressReply::Unknown => skipped = Some(Skipped::UnknownName),
+                AddressReply::Refused(message) => skipped = Some(Skipped::Refused { message }),
             },
-            Query::Sentinels => {
-                let others = replies::instances(reply).unwrap_or_default();
-                round.live_others = others.iter().filter(|other| !other.is_down).count();
-                let live = others.into_iter().filter(|other| !other.is_down);
-                round.others = Some(live.map(|other| other.address).collect());
-            }
+            Query::Sentinels => ask.others = replies::instances(reply),
             Query::Replicas if reply.is_error() => {
-                round.pending.push_back(Query::Slaves);
+                ask.pending.push_back(Query::Slaves);
                 self.ask(link, Query::Slaves);
                 return Ok(());
             }
-            Query::Replicas | Query::Slaves => round.replicas = replies::instances(reply),
+            Query::Replicas | Query::Slaves => ask.replicas = replies::instances(reply),
+            Query::Epoch => {
+                ask.epoch = replies::epoch(reply);
+                failing = ask.primary.clone().filter(|_| replies::is_promoting(reply));
+                self.rounds.knowledge.are_epochs_hidden |=
+                    reply.is_error() && replies::message(reply).starts_with("NOPERM");
+            }
         }
-        if round.pending.is_empty() {
-            self.sentinel_answered();
+        if skipped.is_some() || ask.pending.is_empty() {
+            let others = ask.live_others().count();
+            self.end_ask(
+                link,
+                skipped.or((others < self.config.min_other_sentinels).then_some(Skipped::Alone { others })),
+            );
+        }
+        // A client that starts during a failover has missed its announcement.
+        if let Some(primary) = failing {
+            self.failover_began(primary);
         }
         Ok(())
-    }
-
-    fn sentinel_answered(&mut self) {
-        let Some(round) = &mut self.rounds.current else {
-            return;
-        };
-        let others = round.live_others;
-        if others < self.config.min_other_sentinels {
-            round.most_others = round.most_others.max(Some(others));
-            self.skip_sentinel(Skipped::Alone { others });
-            return;
-        }
-        let Some(round) = self.rounds.current.take() else {
-            return;
-        };
-        self.close(Some(round.link));
-        let (Some(sentinel), Some(primary)) = (round.order.front().cloned(), round.primary.clone()) else {
-            return;
-        };
-        self.rounds.put_first(&sentinel);
-        self.rounds.trust.is_answer_untested = true;
-        if let Some(live) = &round.others {
-            self.update_sentinels(live);
-        }
-        self.trace(|| Trace::SentinelAnswered {
-            sentinel,
-            primary: primary.clone(),
-        });
-        self.round_answered(&round, &primary, round.replicas.as_deref());
     }
 
     /// Adds the live sentinels. Other learned sentinels are moved to the back or removed.
@@ -341,28 +319,30 @@ impl Discovery {
         }
     }
 
-    fn skip_sentinel(&mut self, reason: Skipped) {
-        let Some(round) = &mut self.rounds.current else {
+    /// Closes the link to a sentinel that has answered everything, or is skipped for this reason.
+    pub(super) fn end_ask(&mut self, link: LinkId, skipped: Option<Skipped>) {
+        let mut asks = self.rounds.current.iter_mut().flat_map(|round| &mut round.asks);
+        let Some(ask) = asks.find(|ask| ask.link == Some(link)) else {
             return;
         };
-        let (link, sentinel) = (round.link, round.order.pop_front());
+        (ask.link, ask.skipped) = (None, skipped.clone());
+        let sentinel = ask.sentinel.clone();
         self.close(Some(link));
-        if let Some(sentinel) = sentinel {
+        if let Some(reason) = skipped {
             self.trace(|| Trace::SentinelSkipped { sentinel, reason });
         }
-        self.ask_next();
-    }
-
-    /// Skips the current sentinel because it is unreachable.
-    pub(super) fn sentinel_unreachable(&mut self) {
-        self.skip_sentinel(Skipped::Silent);
     }
 
     pub(super) fn expire_round(&mut self) {
-        let late = |round: &Round| self.now >= round.give_up_at;
-        if self.rounds.current.as_ref().is_some_and(late) {
-            self.promotions.has_met_silence = self.promotions.is_on;
-            self.skip_sentinel(Skipped::Silent);
+        let late = self
+            .rounds
+            .current
+            .iter()
+            .flat_map(Round::open)
+            .filter(|ask| self.now >= ask.give_up_at);
+        for link in Vec::from_iter(late.filter_map(|ask| ask.link)) {
+            self.end_ask(link, Some(Skipped::Silent));
         }
+        self.advance_round();
     }
 }

@@ -121,8 +121,9 @@ fn a_sentinel_client_survives_a_killed_master() {
             "redis-sentinel://127.0.0.1:{}/0?master={MASTER}",
             sentinel.port
         ))?;
-        redis.call(&["SET", "a", "1"]).await?;
-        redis.call(&["WAIT", "1", "10000"]).await?;
+        redis
+            .pipeline(&[vec!["SET", "a", "1"], vec!["WAIT", "1", "10000"]])
+            .await?;
         master.kill();
         assert!(count(&redis, "a", 10).await? <= 1);
         let value: i64 = String::from_utf8_lossy(redis.call(&["GET", "a"]).await?.as_bytes().expect("text"))
@@ -142,8 +143,9 @@ fn a_cluster_client_survives_a_killed_primary() {
     run(async {
         let redis = Redis::connect(&format!("redis-cluster://{}", cluster.addresses[0]))?;
         let keys = [100, 6_000, 12_000].map(|slot| key_of(slot, "tokio"));
-        let set = keys.iter().flat_map(|key| [key.as_str(), "1"]);
-        redis.call(&["MSET"].into_iter().chain(set).collect::<Vec<_>>()).await?;
+        redis
+            .pipeline(&Vec::from_iter(keys.iter().map(|key| vec!["SET", key, "1"])))
+            .await?;
         cluster.kill(cluster.owner(12_000));
         for key in &keys {
             assert!(count(&redis, key, 10).await? <= 1);

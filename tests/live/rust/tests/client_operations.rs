@@ -107,7 +107,9 @@ fn a_hanging_master_is_explained_and_its_failover_is_reported() {
         let servers = redis.call_on_each(Nodes::All, &["PING"]).await?;
         assert_eq!(servers.values().flatten().count(), 2, "{servers:?}");
         redis.call_script(&script).await?;
-        redis.call(&["WAIT", "1", "10000"]).await?;
+        redis
+            .pipeline(&[vec!["SET", "a", "1"], vec!["WAIT", "1", "10000"]])
+            .await?;
         impatient.call(&["PING"]).await?;
 
         master.pause();

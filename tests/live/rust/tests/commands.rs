@@ -193,8 +193,8 @@ fn collect(value: &Value, into: &mut Vec<Described>) {
 /// The table as source text.
 fn source(commands: &[CommandInfo]) -> String {
     let mut text = String::from(
-        "//! The commands of Redis 8.8 and Valkey 9.1, as reported by `COMMAND`. Generated from servers, and checked by\n\
-         //! `tests/live/rust/tests/commands.rs`.\n\n\
+        "//! The commands of Redis 8.12 and Valkey 9.2. `tests/live/rust/tests/commands.rs` checks the rows against a server's\n\
+         //! `COMMAND`, and adds its new ones. Those after Redis 8.8 and Valkey 9.1 come from the servers' command definitions.\n\n\
          use super::BeginSearch::{Index, Keyword, Unknown};\n\
          use super::FindKeys::{self, KeyNum, Range};\n\
          use super::{BeginSearch, CommandInfo, KeySpec, RequestPolicy, ResponsePolicy};\n\n\

@@ -6,8 +6,8 @@ use quorate_tokio::{Error, Redis};
 
 async fn survive_a_failover(url: &str, kill_master: impl FnOnce()) -> Result<(), Error> {
     let redis = Redis::connect(url)?; // such as redis-sentinel://host:26379?master=mymaster
-    redis.set("greeting", "still here").await?;
-    redis.call(&["WAIT", "1", "0"]).await?; // until a replica has it
+    let write = vec!["SET", "greeting", "still here"];
+    redis.pipeline(&[write, vec!["WAIT", "1", "0"]]).await?; // until a replica has it
     kill_master();
     let greeting: Option<String> = redis.get("greeting").await?; // waits for the new master
     assert_eq!(greeting.as_deref(), Some("still here"));

@@ -238,11 +238,11 @@ class AsyncCommands(Sender, Generic[String]):
         reply: int = await self.call("DECRBY", name, amount)
         return reply
 
-    async def get(self, key: Argument) -> String | None:
+    async def get(self, name: Argument) -> String | None:
         """Returns the value of a key, if it exists."""
         if self._is_queueing:
             raise self._queueing_error()
-        reply: String | None = await self.call("GET", key)
+        reply: String | None = await self.call("GET", name)
         return reply
 
     async def getbit(self, name: Argument, offset: int) -> int:
@@ -330,31 +330,31 @@ class AsyncCommands(Sender, Generic[String]):
 
     @overload
     async def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
         exat: int | datetime | None = None, pxat: int | datetime | None = None,
     ) -> Literal[True] | None: ...
     @overload
     async def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, *, get: Literal[True], exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | None: ...
     @overload
     async def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | Literal[True] | None: ...
     async def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | Literal[True] | None:
         """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
         if self._is_queueing:
             raise self._queueing_error()
-        reply = await self.call(*argv.set(key, value, ex, px, nx, xx, keepttl, get, exat, pxat))
+        reply = await self.call(*argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat))
         result: String | Literal[True] | None = (
             reply if get else replies.true_or_none(reply)
         )
@@ -1553,6 +1553,27 @@ class AsyncCommands(Sender, Generic[String]):
         reply: Any = await self.call("EVALSHA", sha, numkeys, *keys_and_args)
         return reply
 
+    async def fcall(self, function: Argument, numkeys: int, *keys_and_args: Argument) -> Any:
+        """Calls a function of a loaded library, and returns its reply."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: Any = await self.call("FCALL", function, numkeys, *keys_and_args)
+        return reply
+
+    async def fcall_ro(self, function: Argument, numkeys: int, *keys_and_args: Argument) -> Any:
+        """Calls a function that cannot write, which may go to a replica."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: Any = await self.call("FCALL_RO", function, numkeys, *keys_and_args)
+        return reply
+
+    async def function_load(self, code: Argument, replace: bool = False) -> String:
+        """Loads a library of functions, on all primaries of a cluster, and returns its name."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: String = await self.call(*argv.function_load(code, replace))
+        return reply
+
     async def script_load(self, script: Argument) -> str:
         """Loads a script, on all nodes of a cluster, and returns its hash."""
         if self._is_queueing:
@@ -1582,46 +1603,3 @@ class AsyncCommands(Sender, Generic[String]):
         if self._is_queueing:
             raise self._queueing_error()
         return replies.boolean(await self.call("PING"))
-
-
-class PortedCommands(AsyncCommands[String]):
-    """The commands in which a client of ``from_url`` follows redis-py more closely."""
-
-    async def get(self, name: Argument) -> String | None:
-        """Returns the value of a key, if it exists."""
-        if self._is_queueing:
-            raise self._queueing_error()
-        reply: String | None = await self.call("GET", name)
-        return reply
-
-    @overload
-    async def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
-        exat: int | datetime | None = None, pxat: int | datetime | None = None,
-    ) -> Literal[True] | None: ...
-    @overload
-    async def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, *, get: Literal[True], exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> String | None: ...
-    @overload
-    async def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> String | Literal[True] | None: ...
-    async def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> String | Literal[True] | None:
-        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
-        if self._is_queueing:
-            raise self._queueing_error()
-        reply = await self.call(*argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat))
-        result: String | Literal[True] | None = (
-            reply if get else replies.true_or_none(reply)
-        )
-        return result

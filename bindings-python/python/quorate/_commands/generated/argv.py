@@ -160,14 +160,14 @@ def getex(
 
 
 def set(
-    key: Argument, value: Argument, ex: float | timedelta | None, px: int | timedelta | None, nx: bool, xx: bool, keepttl: bool,
-    get: bool, exat: int | datetime | None, pxat: int | datetime | None,
+    name: Argument, value: Argument, ex: float | timedelta | None, px: int | timedelta | None, nx: bool, xx: bool,
+    keepttl: bool, get: bool, exat: int | datetime | None, pxat: int | datetime | None,
 ) -> list[Argument]:
     if (ex is not None) + (px is not None) + (exat is not None) + (pxat is not None) + bool(keepttl) > 1:
         raise arguments.conflict("ex, px, exat, pxat, keepttl")
     if nx and xx:
         raise arguments.conflict("nx, xx")
-    words: list[Argument] = ["SET", key, value]
+    words: list[Argument] = ["SET", name, value]
     if ex is not None:
         words += ["PX", arguments.seconds_as_milliseconds(ex)]
     if px is not None:
@@ -636,6 +636,14 @@ def geosearch(
         words += ["WITHDIST"]
     if withhash:
         words += ["WITHHASH"]
+    return words
+
+
+def function_load(code: Argument, replace: bool) -> list[Argument]:
+    words: list[Argument] = ["FUNCTION", "LOAD"]
+    if replace:
+        words += ["REPLACE"]
+    words += [code]
     return words
 
 

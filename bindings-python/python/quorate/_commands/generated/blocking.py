@@ -238,11 +238,11 @@ class BlockingCommands(Sender, Generic[String]):
         reply: int = self.call("DECRBY", name, amount)
         return reply
 
-    def get(self, key: Argument) -> String | None:
+    def get(self, name: Argument) -> String | None:
         """Returns the value of a key, if it exists."""
         if self._is_queueing:
             raise self._queueing_error()
-        reply: String | None = self.call("GET", key)
+        reply: String | None = self.call("GET", name)
         return reply
 
     def getbit(self, name: Argument, offset: int) -> int:
@@ -330,31 +330,31 @@ class BlockingCommands(Sender, Generic[String]):
 
     @overload
     def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
         exat: int | datetime | None = None, pxat: int | datetime | None = None,
     ) -> Literal[True] | None: ...
     @overload
     def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, *, get: Literal[True], exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | None: ...
     @overload
     def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | Literal[True] | None: ...
     def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> String | Literal[True] | None:
         """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
         if self._is_queueing:
             raise self._queueing_error()
-        reply = self.call(*argv.set(key, value, ex, px, nx, xx, keepttl, get, exat, pxat))
+        reply = self.call(*argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat))
         result: String | Literal[True] | None = (
             reply if get else replies.true_or_none(reply)
         )
@@ -1554,6 +1554,27 @@ class BlockingCommands(Sender, Generic[String]):
         reply: Any = self.call("EVALSHA", sha, numkeys, *keys_and_args)
         return reply
 
+    def fcall(self, function: Argument, numkeys: int, *keys_and_args: Argument) -> Any:
+        """Calls a function of a loaded library, and returns its reply."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: Any = self.call("FCALL", function, numkeys, *keys_and_args)
+        return reply
+
+    def fcall_ro(self, function: Argument, numkeys: int, *keys_and_args: Argument) -> Any:
+        """Calls a function that cannot write, which may go to a replica."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: Any = self.call("FCALL_RO", function, numkeys, *keys_and_args)
+        return reply
+
+    def function_load(self, code: Argument, replace: bool = False) -> String:
+        """Loads a library of functions, on all primaries of a cluster, and returns its name."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: String = self.call(*argv.function_load(code, replace))
+        return reply
+
     def script_load(self, script: Argument) -> str:
         """Loads a script, on all nodes of a cluster, and returns its hash."""
         if self._is_queueing:
@@ -1583,46 +1604,3 @@ class BlockingCommands(Sender, Generic[String]):
         if self._is_queueing:
             raise self._queueing_error()
         return replies.boolean(self.call("PING"))
-
-
-class PortedCommands(BlockingCommands[String]):
-    """The commands in which a client of ``from_url`` follows redis-py more closely."""
-
-    def get(self, name: Argument) -> String | None:
-        """Returns the value of a key, if it exists."""
-        if self._is_queueing:
-            raise self._queueing_error()
-        reply: String | None = self.call("GET", name)
-        return reply
-
-    @overload
-    def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
-        exat: int | datetime | None = None, pxat: int | datetime | None = None,
-    ) -> Literal[True] | None: ...
-    @overload
-    def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, *, get: Literal[True], exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> String | None: ...
-    @overload
-    def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> String | Literal[True] | None: ...
-    def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> String | Literal[True] | None:
-        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
-        if self._is_queueing:
-            raise self._queueing_error()
-        reply = self.call(*argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat))
-        result: String | Literal[True] | None = (
-            reply if get else replies.true_or_none(reply)
-        )
-        return result

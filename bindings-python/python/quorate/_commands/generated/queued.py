@@ -139,9 +139,9 @@ class QueuedCommands(Queue):
         """Subtracts from an integer, and returns its new value."""
         return self._queue(None, "DECRBY", name, amount)
 
-    def get(self, key: Argument) -> Self:
+    def get(self, name: Argument) -> Self:
         """Returns the value of a key, if it exists."""
-        return self._queue(None, "GET", key)
+        return self._queue(None, "GET", name)
 
     def getbit(self, name: Argument, offset: int) -> Self:
         """Returns the bit at an offset."""
@@ -195,13 +195,13 @@ class QueuedCommands(Queue):
         return self._queue(replies.boolean, "PSETEX", name, arguments.milliseconds(time_ms), value)
 
     def set(
-        self, key: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
         nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
         pxat: int | datetime | None = None,
     ) -> Self:
         """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
         return self._queue(
-            None if get else replies.true_or_none, *argv.set(key, value, ex, px, nx, xx, keepttl, get, exat, pxat),
+            None if get else replies.true_or_none, *argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat),
         )
 
     def setbit(self, name: Argument, offset: int, value: int) -> Self:
@@ -779,6 +779,18 @@ class QueuedCommands(Queue):
         """Runs a loaded script. Unlike a script object, it fails with `NOSCRIPT` after a restart or a failover."""
         return self._queue(None, "EVALSHA", sha, numkeys, *keys_and_args)
 
+    def fcall(self, function: Argument, numkeys: int, *keys_and_args: Argument) -> Self:
+        """Calls a function of a loaded library, and returns its reply."""
+        return self._queue(None, "FCALL", function, numkeys, *keys_and_args)
+
+    def fcall_ro(self, function: Argument, numkeys: int, *keys_and_args: Argument) -> Self:
+        """Calls a function that cannot write, which may go to a replica."""
+        return self._queue(None, "FCALL_RO", function, numkeys, *keys_and_args)
+
+    def function_load(self, code: Argument, replace: bool = False) -> Self:
+        """Loads a library of functions, on all primaries of a cluster, and returns its name."""
+        return self._queue(None, *argv.function_load(code, replace))
+
     def script_load(self, script: Argument) -> Self:
         """Loads a script, on all nodes of a cluster, and returns its hash."""
         return self._queue(replies.text, "SCRIPT", "LOAD", script)
@@ -798,21 +810,3 @@ class QueuedCommands(Queue):
     def ping(self) -> Self:
         """Checks that the server answers, or all primaries of a cluster."""
         return self._queue(replies.boolean, "PING")
-
-
-class PortedCommands(QueuedCommands):
-    """The commands in which a client of ``from_url`` follows redis-py more closely."""
-
-    def get(self, name: Argument) -> Self:
-        """Returns the value of a key, if it exists."""
-        return self._queue(None, "GET", name)
-
-    def set(
-        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
-        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
-        pxat: int | datetime | None = None,
-    ) -> Self:
-        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
-        return self._queue(
-            None if get else replies.true_or_none, *argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat),
-        )

@@ -7,7 +7,7 @@ use super::request::Part;
 use super::{NO_REQUEST, RouteError, Router};
 use crate::cluster::routing::plan::{PlanError, plan};
 use crate::cluster::{Address, ReadPolicy, ReadRouter, key_slot};
-use crate::command::{CommandInfo, KeysError, keys_of, known_keys};
+use crate::command::{CommandInfo, LearnedCommands, keys_of, known_keys};
 
 /// A command that is sent once takes a request ID and then a send ID.
 pub(crate) const IDS_PER_COMMAND: u64 = 2;
@@ -52,6 +52,15 @@ impl Router {
         request
     }
 
+    pub(crate) fn knows_cursor(&self, cursor: &[u8]) -> bool {
+        self.cursors.knows(cursor)
+    }
+
+    /// Takes over the cursors that another router has issued.
+    pub(crate) fn inherit_cursors(&mut self, previous: &Self) {
+        self.cursors.clone_from(&previous.cursors);
+    }
+
     /// Retries all waiting commands now, in their order.
     pub(crate) fn end_backoff(&mut self, now: u64) {
         for (request, part) in self.requests.due(u64::MAX) {
@@ -74,15 +83,19 @@ impl Router {
     /// Rejects a command that no map could make valid.
     pub(crate) fn check_arguments<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<(), RouteError> {
         match plan(argv, &self.map, &mut ReadRouter::default()) {
-            Err(PlanError::Keys(KeysError::UnknownCommand)) => Ok(()),
+            Err(PlanError::Keys(_)) if keys_of(argv).is_err() && self.learning.keys_of(argv).is_ok() => Ok(()),
             Err(error @ (PlanError::Keys(_) | PlanError::CrossSlot { .. })) => Err(error.into()),
             _ => Ok(()),
         }
     }
 
-    /// Returns whether a command that is not in the table can be planned without a `COMMAND INFO` query.
-    pub(crate) fn has_learned<A: AsRef<[u8]>>(&self, argv: &[A]) -> bool {
-        argv.first().is_some_and(|name| self.learning.knows(name.as_ref()))
+    /// Returns the commands that the client has learned, which the router then need not ask for.
+    pub(crate) fn learned(&self) -> &LearnedCommands {
+        &self.learning.known
+    }
+
+    pub(crate) fn set_learned(&mut self, commands: LearnedCommands) {
+        self.learning.known = commands;
     }
 
     /// Returns the request of a send, unless the send was abandoned.
@@ -143,7 +156,7 @@ impl Router {
         let Some((argv, slot)) = found else {
             return Vec::new();
         };
-        let keys = keys_of(argv).unwrap_or_else(|_| self.learning.keys_of(argv));
+        let keys = self.learning.keys_of(argv).unwrap_or_default();
         let keys = keys.iter().filter_map(|key| argv.get(key.index as usize));
         keys.map(Vec::as_slice)
             .filter(|key| Some(key_slot(key)) == slot)

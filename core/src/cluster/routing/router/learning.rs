@@ -7,29 +7,14 @@ use super::request::Request;
 use super::{RouteError, Router};
 use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
 use crate::cluster::routing::read::ReadRouter;
-use crate::command::{CommandInfo, KeyPosition, KeysError};
+use crate::command::{CommandInfo, KeyPosition, KeysError, Learned, LearnedCommands, keys_of, query_name};
 use crate::resp::Value;
-
-/// The capacity of the cache of learned commands, which is more than any application uses.
-const MAX_LEARNED: usize = 1_000;
-
-/// A command's metadata from `COMMAND INFO`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-struct Learned {
-    is_readonly: bool,
-    /// The key positions: first, last (from the end if negative) and step. There are no keys if `first` is 0.
-    first: i32,
-    last: i32,
-    step: i32,
-}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Learning {
     pub(super) is_on: bool,
-    /// The learned commands, by lowercase name.
-    known: BTreeMap<Vec<u8>, Learned>,
+    pub(super) known: LearnedCommands,
     /// The command names with a pending `COMMAND INFO`, by request ID.
     #[cfg_attr(feature = "serde", serde(rename = "asked"))]
     queries: BTreeMap<u64, Vec<u8>>,
@@ -43,16 +28,13 @@ impl Learning {
         self.queries.contains_key(&request)
     }
 
-    #[cfg(feature = "client")]
-    pub(super) fn knows(&self, name: &[u8]) -> bool {
-        self.known.contains_key(&name.to_ascii_lowercase())
-    }
-
-    /// Returns the keys of a command that is not in the table. The list is empty if the command was not learned yet.
-    pub(super) fn keys_of<A: AsRef<[u8]>>(&self, argv: &[A]) -> Vec<KeyPosition> {
-        let name = argv.first().map(|name| name.as_ref().to_ascii_lowercase());
-        let learned = name.and_then(|name| self.known.get(&name));
-        learned.map(|learned| learned.keys(argv.len())).unwrap_or_default()
+    /// Returns the keys by which to route a command.
+    pub(super) fn keys_of<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Vec<KeyPosition>, KeysError> {
+        if self.is_on {
+            self.known.keys(argv)
+        } else {
+            keys_of(argv)
+        }
     }
 
     /// Consumes the result of a request if it is a `COMMAND INFO` query. Returns whether it was one.
@@ -60,49 +42,12 @@ impl Learning {
         let Some(name) = self.queries.remove(&request) else {
             return false;
         };
-        if self.known.len() >= MAX_LEARNED {
-            self.known.clear();
-        }
+        self.known.limit();
         // If the query failed, the command is sent anyway: the server may still accept it.
         let learned = reply.as_ref().map(Learned::from_reply).unwrap_or_default();
         self.known.insert(name, learned);
         self.is_new = true;
         true
-    }
-}
-
-impl Learned {
-    /// Parses a `COMMAND INFO` reply: name, arity, flags and key positions. An unknown command, or one without fixed
-    /// key positions, is treated as having no keys. The node that receives it redirects it if necessary.
-    fn from_reply(reply: &Value) -> Self {
-        let Some(Value::Array(info)) = reply.items().first() else {
-            return Self::default();
-        };
-        let flags = info.get(2).map(Value::items).unwrap_or_default();
-        let number = |index: usize| match info.get(index) {
-            Some(Value::Integer(number)) => i32::try_from(*number).unwrap_or(0),
-            _ => 0,
-        };
-        Self {
-            is_readonly: flags.iter().any(|flag| flag.as_bytes() == Some(b"readonly")),
-            first: number(3),
-            last: number(4),
-            step: number(5),
-        }
-    }
-
-    fn keys(&self, arguments: usize) -> Vec<KeyPosition> {
-        let first = usize::try_from(self.first).unwrap_or(0);
-        let last = match usize::try_from(self.last) {
-            Ok(last) => last,
-            Err(_) => arguments.saturating_sub(self.last.unsigned_abs() as usize),
-        };
-        let step = usize::try_from(self.step).unwrap_or(1).max(1);
-        let indices = (first..=last).step_by(step).take_while(|index| *index < arguments);
-        let indices = indices
-            .filter(|_| first > 0)
-            .filter_map(|index| u32::try_from(index).ok());
-        indices.map(|index| KeyPosition { index, access: 0 }).collect()
     }
 }
 
@@ -130,16 +75,17 @@ impl Router {
             &mut self.reads
         };
         let planned = plan(argv, &self.map, reads);
-        if !self.learning.is_on || planned != Err(PlanError::Keys(KeysError::UnknownCommand)) {
-            return planned.map(Some);
-        }
-        let name = argv.first().map(|name| name.to_ascii_lowercase()).unwrap_or_default();
-        if let Some(learned) = self.learning.known.get(&name).copied() {
+        let keys = match planned {
+            Err(PlanError::Keys(_)) if keys_of(argv).is_err() => self.learning.keys_of(argv)?,
+            planned => return planned.map(Some),
+        };
+        let name = query_name(argv);
+        if let Some(learned) = self.learning.known.get(argv).copied() {
             let command = match learned.is_readonly {
                 true => &CommandInfo::UNKNOWN_READ,
                 false => &CommandInfo::UNKNOWN,
             };
-            let planned = plan_known(command, learned.keys(argv.len()), argv, &self.map, reads)?;
+            let planned = plan_known(command, keys, argv, &self.map, reads)?;
             self.requests.set_readonly(id, learned.is_readonly);
             return Ok(Some(planned));
         }

@@ -2,6 +2,7 @@
 
 mod broadcasts;
 mod config;
+mod coverage;
 mod expiry;
 #[cfg(feature = "client")]
 mod for_client;
@@ -24,8 +25,6 @@ use learning::Learning;
 use liveness::Liveness;
 pub use output::{RouteError, RouterOutput};
 use request::{Part, PartState, Request, Requests};
-#[cfg(feature = "client")]
-pub(crate) use scan::{cursor as scan_cursor, restart_cursor as scan_restart_cursor};
 use zones::Zones;
 
 use super::merge::merge;
@@ -37,7 +36,7 @@ use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
-use crate::command::{Binding, CommandInfo, KeysError, Waits, instead_of, keys_of, waits_of};
+use crate::command::{Binding, CommandInfo, KeysError, Waits, instead_of};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
 
@@ -123,6 +122,8 @@ pub struct Router {
     learning: Added<Learning>,
     zones: Added<Zones>,
     replicas: Added<replicas::Checks, 5>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    cursors: Added<scan::Cursors, 6>,
     /// The broadcasts whose result waits for a map. Only a client's router has any, and it is never saved.
     #[cfg_attr(feature = "serde", serde(skip))]
     unconfirmed: BTreeSet<u64>,
@@ -158,6 +159,7 @@ impl Router {
             learning: Added::default(),
             zones: Added::default(),
             replicas: Added::default(),
+            cursors: Added::default(),
             unconfirmed: Default::default(),
             config,
         })
@@ -168,7 +170,8 @@ impl Router {
     /// Submits a command. Returns the request ID that its [`RouterOutput::Done`] will carry. `now` is in milliseconds.
     ///
     /// `SCAN` covers the whole cluster, node by node. Start with cursor 0, continue with the cursor of each reply, and
-    /// stop when it is 0. Keys whose slots move during the scan may be missed.
+    /// stop when it is 0. It finds every key, also across failovers and while slots move. A cursor is valid only
+    /// on its router, and until the page after the next.
     ///
     /// # Errors
     /// - [`RouteError::Plan`] if no map could make the command valid: it is unknown, has the wrong number of arguments,
@@ -184,15 +187,12 @@ impl Router {
         check(argv)?;
         if !self.has_map {
             // The command is planned later, but invalid arguments are reported now.
-            match keys_of(argv) {
-                Err(KeysError::UnknownCommand) if self.learning.is_on && !argv.is_empty() => {}
-                keys => _ = keys.map_err(PlanError::Keys)?,
-            }
+            self.learning.keys_of(argv).map_err(PlanError::Keys)?;
         }
         let info = CommandInfo::find(argv);
         Ok(
             match info.is_some_and(|info| info.name == "scan" && info.takes(argv.len())) {
-                true => scan::request(owned(argv)),
+                true => self.cursors.request(owned(argv)),
                 false => Request::new(
                     alloc::vec![owned(argv)],
                     info.is_some_and(CommandInfo::is_readonly),
@@ -234,13 +234,7 @@ impl Router {
         for argv in commands {
             check(argv)?;
             let name = CommandInfo::find(argv).map_or("", |info| info.name);
-            let keys = match keys_of(argv) {
-                Err(KeysError::UnknownCommand) if self.learning.is_on && !argv.is_empty() => {
-                    self.learning.keys_of(argv)
-                }
-                keys => keys.map_err(PlanError::Keys)?,
-            };
-            for key in keys {
+            for key in self.learning.keys_of(argv).map_err(PlanError::Keys)? {
                 let second = key_slot(argv[key.index as usize].as_ref());
                 let first = *slot.get_or_insert(second);
                 if first != second {
@@ -633,6 +627,11 @@ impl Router {
             self.request_map(now);
             return self.retry_later(id, part, None, now);
         }
+        let page = self.requests.get(id).and_then(|request| request.page.as_deref());
+        let wants_view = page.is_some_and(scan::Page::wants_view);
+        if let Some(at) = page.map(scan::Page::not_before).filter(|at| *at > now) {
+            return self.requests.set(id, part, PartState::Waiting(at));
+        }
         self.requests.set(id, part, PartState::Sent);
         let Some(request) = self.requests.get(id) else {
             return;
@@ -646,7 +645,11 @@ impl Router {
             write_command(&[b"ASKING"], &mut bytes);
         }
         let (mut wanted, mut waits) = (0, Waits::No);
-        for argv in &request.commands {
+        for argv in scan::VIEW_COMMANDS.iter().filter(|_| wants_view) {
+            write_command(argv, &mut bytes);
+            wanted += 1;
+        }
+        for argv in request.commands.iter().filter(|_| !wants_view) {
             let argv: Vec<&[u8]> = match transaction {
                 true => argv.iter().map(Vec::as_slice).collect(),
                 false => {
@@ -656,7 +659,7 @@ impl Router {
             };
             // Commands do not block inside a transaction.
             if !transaction {
-                waits = waits_of(&argv);
+                waits = self.learning.known.waits(&argv);
             }
             // `ASKING` holds for one command only.
             if waits != Waits::No && !asking && request.traits().binding == Binding::Moment {
@@ -803,6 +806,9 @@ impl Router {
         let may_have_blocked = !has_trial || !flight.replies.remove(0).is_error();
         let mut errors = flight.replies.iter().filter(|reply| reply.is_error());
         let redirect = errors.find_map(|error| Redirect::rejection(error.as_bytes()?, traits().has_user_errors));
+        if redirect.is_none() && self.requests.get(flight.request).is_some_and(|request| *request.scan) {
+            return self.scan_replied(flight.request, &flight.node, flight.replies, now);
+        }
         // In a transaction, a redirect can be any of the replies. Errors from running its commands are nested in the
         // reply to `EXEC`.
         let Some(reply) = flight.replies.pop() else { return };
@@ -904,10 +910,7 @@ impl Router {
             return;
         };
         let answer = match (&request.plan, replies.len()) {
-            (_, 1) => match (replies.swap_remove(0), request.parts.first().and_then(|part| part.slot)) {
-                (Some(reply), Some(slot)) if *request.scan => Ok(scan::reply(reply, slot, &self.map)),
-                (reply, _) => reply.ok_or(RouteError::Unknown),
-            },
+            (_, 1) => replies.swap_remove(0).ok_or(RouteError::Unknown),
             (Some(plan), count) => {
                 if plan.command.name == "randomkey" {
                     // The merge takes the first non-null reply, so rotate at random to favour no node.

@@ -1,8 +1,10 @@
 //! Pending requests, the state of their parts, and indexes of the waiting parts.
 
+use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
+use super::scan::Page;
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::cluster::routing::plan::{self, Plan};
@@ -84,6 +86,9 @@ pub(super) struct Request {
     /// Whether it goes to a primary even if it only reads.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) primary_only: Added<bool, 4>,
+    /// The state of its scan, unless its cursor is unknown.
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) page: Added<Option<Box<Page>>, 6>,
 }
 
 impl Request {
@@ -103,6 +108,7 @@ impl Request {
             deadline: Added(None),
             scan: Added(false),
             primary_only: Added(false),
+            page: Added(None),
         }
     }
 }
@@ -141,6 +147,16 @@ impl Requests {
     pub(super) fn set_readonly(&mut self, id: u64, readonly: bool) {
         if let Some(request) = self.all.get_mut(&id) {
             request.readonly = readonly;
+        }
+    }
+
+    pub(super) fn take_page(&mut self, id: u64) -> Option<Box<Page>> {
+        self.all.get_mut(&id)?.page.take()
+    }
+
+    pub(super) fn set_page(&mut self, id: u64, page: Box<Page>) {
+        if let Some(request) = self.all.get_mut(&id) {
+            *request.page = Some(page);
         }
     }
 

@@ -175,14 +175,21 @@ pub(crate) static CATEGORIES: [(&str, Members); 21] = [
 /// The commands of the core's table that came after Redis 7.0, sorted.
 #[rustfmt::skip]
 const NEWER: &[&str] = &[
-    "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen",
-    "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset", "client|capa", "client|import-source",
+    "acl|delrole", "acl|digest", "acl|getrole", "acl|roles", "acl|setrole", "arcount", "ardel", "ardelrange", "arget",
+    "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop",
+    "arring", "arscan", "arseek", "arset", "backup", "backup|abort", "backup|cleanup", "backup|help", "backup|list",
+    "backup|seal", "backup|start", "backup|status", "bitconvert", "bitrangeintarray", "bitroarop", "bless",
+    "bless|clear", "bless|get", "bless|scan", "bless|set", "blmovem", "bzmove", "client|capa", "client|import-source",
     "client|no-touch", "client|setinfo", "clusterscan", "cluster|cancelslotmigrations", "cluster|flushslot",
     "cluster|getslotmigrations", "cluster|migrateslots", "cluster|migration", "cluster|myshardid", "cluster|slot-stats",
     "cluster|syncslots", "commandlog", "commandlog|get", "commandlog|help", "commandlog|len", "commandlog|reset",
-    "delex", "delifeq", "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hotkeys", "hotkeys|get",
-    "hotkeys|help", "hotkeys|reset", "hotkeys|start", "hotkeys|stop", "hpersist", "hpexpire", "hpexpireat",
-    "hpexpiretime", "hpttl", "hsetex", "httl", "increx", "msetex", "script|show", "trimslots", "vadd", "vcard", "vdim",
-    "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr", "vsim", "waitaof",
-    "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack",
+    "config|info", "delex", "delifeq", "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "himport",
+    "himport|discard", "himport|discardall", "himport|prepare", "himport|set", "hotkeys", "hotkeys|get", "hotkeys|help",
+    "hotkeys|reset", "hotkeys|start", "hotkeys|stop", "hpersist", "hpexpire", "hpexpireat", "hpexpiretime", "hpttl",
+    "hsetex", "httl", "increx", "lmovem", "msetex", "phdel", "phget", "phgetall", "phmget", "phmset", "phpathcount",
+    "phpathdel", "phpathexists", "phpathscan", "phprefixes", "phscan", "phset", "saddex", "script|show", "sdiffcard",
+    "sexpire", "sexpireat", "sexpiretime", "spersist", "spexpire", "spexpireat", "spexpiretime", "spttl", "sttl",
+    "sunioncard", "trimslots", "vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks",
+    "vrandmember", "vrange", "vrem", "vsetattr", "vsim", "waitaof", "xackdel", "xcfgset", "xdelex", "xidmprecord",
+    "xnack", "zmove", "zmovemember",
 ];

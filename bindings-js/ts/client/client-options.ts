@@ -1,7 +1,7 @@
 /** Turns the options of node-redis' `createClient` into the arguments of `connect`. */
 import { checkText } from "../check.js";
 import { flag } from "../commands/arguments.js";
-import { ArgumentError } from "../error.js";
+import { ArgumentError, checkData } from "../error.js";
 import { checkOptions } from "./options.js";
 import type { RedisOptions } from "./setup.js";
 
@@ -46,7 +46,16 @@ const URL_NAMES = {
   disableOfflineQueue: "fail_fast",
   keyPrefix: "key_prefix",
 } as const;
-const DRIVER_NAMES = ["tls", "sentinelTls", "addressMap", "credentials", "telemetry", "maps", "sets"] as const;
+const DRIVER_NAMES = [
+  "tls",
+  "sentinelTls",
+  "addressMap",
+  "credentials",
+  "telemetry",
+  "strings",
+  "maps",
+  "sets",
+] as const;
 
 /** @internal */
 export function connectArguments(options: RedisClientOptions): [string, RedisOptions] {
@@ -57,7 +66,9 @@ export function connectArguments(options: RedisClientOptions): [string, RedisOpt
   let url = withOption(baseUrl(options), "connect_timeout_ms", socket.connectTimeout);
   for (const [name, inUrl] of Object.entries(URL_NAMES))
     url = withOption(url, inUrl, options[name as keyof typeof URL_NAMES]);
-  const own: Record<string, unknown> = Object.fromEntries(DRIVER_NAMES.map((name) => [name, options[name]]));
+  const own: Record<string, unknown> = Object.fromEntries(
+    DRIVER_NAMES.map((name) => [name, (options as RedisOptions)[name]]),
+  );
   if (socket.tls !== undefined) own.tls ??= flag(socket.tls, "socket.tls") && {};
   return [url, own];
 }
@@ -84,5 +95,6 @@ function baseUrl({ url, socket = {} }: RedisClientOptions): string {
 function withOption(url: string, name: string, value: string | number | boolean | null | undefined): string {
   if (value === undefined || value === null) return url;
   if (Object(value) === value) throw new ArgumentError(`${name} must be a string, a number or a boolean`);
+  if (typeof value === "string") checkData(value, name);
   return `${url}${url.includes("?") ? "&" : "?"}${name}=${encodeURIComponent(typeof value === "boolean" ? Number(value) : value)}`;
 }

@@ -5,7 +5,7 @@
 //! an alias for the start of the scan. That is allowed, since `SCAN` may return an element twice. Aliases also
 //! distinguish equal cursors of two servers.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::BTreeMap;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -15,48 +15,36 @@ use crate::client::connections::connection::{Connection, Purpose};
 use crate::client::connections::pool::Connections;
 use crate::client::context::Context;
 use crate::client::settings::config::Servers;
-use crate::cluster::{Address, scan_restart_cursor};
 use crate::command::Binding;
 use crate::resp::{Value, View};
 
 /// How many issued cursors are remembered.
-const MAX_CURSORS: usize = 1024;
+const MAX_CURSORS: usize = 16_000;
 
 /// An alias differs from its cursor in these bits. They are above those of any hash table, and within JavaScript's safe
 /// integers.
 const ALIAS_BITS: Range<u32> = 44..53;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Server {
-    address: Address,
-    /// Its socket, which identifies it while a probe is in flight.
+struct Server {
+    /// Its socket, which identifies it if `INFO` does not.
     link: Option<u64>,
-    /// Whether the socket's `INFO` was answered. It was not if the scan was sent again after a lost connection.
-    was_queried: bool,
     run_id: Option<Vec<u8>>,
 }
 
 impl Server {
     pub(crate) fn of(connection: &Connection) -> Self {
-        let id = &connection.socket.server_id;
         Self {
-            address: connection.address.clone(),
-            link: if connection.has_callers() {
-                connection.socket.link
-            } else {
-                None
-            },
-            was_queried: id.is_settled,
-            run_id: id.run_id.clone(),
+            link: connection.socket.link,
+            run_id: connection.socket.server_id.run_id.clone(),
         }
     }
 
-    /// Returns whether this is the same process as `issuer`. If `INFO` is forbidden, compares addresses.
-    pub(super) fn is_same_process(&self, issuer: &Self) -> bool {
+    /// Returns whether this is the same process as `issuer`.
+    fn is_same_process(&self, issuer: &Self) -> bool {
         match (&self.run_id, &issuer.run_id) {
             (Some(one), Some(other)) => one == other,
-            _ if self.link.is_some() && self.link == issuer.link => true,
-            _ => self.was_queried && issuer.was_queried && self.address == issuer.address,
+            _ => self.link.is_some() && self.link == issuer.link,
         }
     }
 }
@@ -65,39 +53,45 @@ impl Server {
 type Cursor = (Option<Vec<u8>>, Vec<u8>);
 
 /// A bounded map of the most recently issued cursors.
-#[derive(Clone, Debug)]
-pub(super) struct RecentCursors<T> {
-    /// The newest are at the front, where a scan finds its next one at once.
-    entries: VecDeque<(Cursor, T)>,
-}
-
-impl<T> Default for RecentCursors<T> {
-    fn default() -> Self {
-        Self {
-            entries: VecDeque::new(),
-        }
-    }
+#[derive(Clone, Debug, Default)]
+struct RecentCursors<T> {
+    /// Each with its key in `order`.
+    entries: BTreeMap<Cursor, (u64, T)>,
+    order: BTreeMap<u64, Cursor>,
 }
 
 impl<T> RecentCursors<T> {
-    fn find(&self, key: Option<&[u8]>, cursor: &[u8]) -> Option<usize> {
-        let is_wanted = |(other, _): &(Cursor, T)| other.1 == cursor && other.0.as_deref() == key;
-        self.entries.iter().position(is_wanted)
-    }
-
     pub(crate) fn get(&self, key: Option<&[u8]>, cursor: &[u8]) -> Option<&T> {
-        self.entries.get(self.find(key, cursor)?).map(|(_, value)| value)
+        Some(&self.entries.get(&(key.map(Vec::from), cursor.into()))?.1)
     }
 
     pub(crate) fn insert(&mut self, key: Option<Vec<u8>>, cursor: Vec<u8>, value: T) {
-        let evicted = self.find(key.as_deref(), &cursor).unwrap_or(MAX_CURSORS - 1);
-        self.entries.remove(evicted);
-        self.entries.push_front(((key, cursor), value));
+        let number = self.order.last_key_value().map_or(0, |(last, _)| last + 1);
+        self.order.insert(number, (key.clone(), cursor.clone()));
+        if let Some((replaced, _)) = self.entries.insert((key, cursor), (number, value)) {
+            self.order.remove(&replaced);
+        } else if self.order.len() > MAX_CURSORS
+            && let Some((_, oldest)) = self.order.pop_first()
+        {
+            self.entries.remove(&oldest);
+        }
+    }
+
+    pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.entries.values_mut().map(|(_, value)| value)
+    }
+}
+
+/// Returns a scan's key, if it has one, and the index of its cursor.
+fn key_and_cursor<'a>(argv: &[&'a [u8]]) -> (Option<&'a [u8]>, usize) {
+    match argv[0].eq_ignore_ascii_case(b"scan") {
+        true => (None, 1),
+        false => (argv.get(1).copied(), 2),
     }
 }
 
 /// The real cursor and server for a cursor that was returned to a caller.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Issued {
     /// The cursor to send, and the server that it is valid on. The start of a scan is valid on any.
     cursor: Vec<u8>,
@@ -107,8 +101,6 @@ struct Issued {
 #[derive(Clone, Debug)]
 struct Scan {
     key: Option<Vec<u8>>,
-    /// The cursor that restarts the scan.
-    start: u64,
     /// The server that issued its cursor, if that is known.
     issuer: Option<Server>,
     /// In a transaction, its index in the reply of `EXEC`.
@@ -160,45 +152,28 @@ impl Scans {
     /// Takes over the cursors that were issued to another client.
     pub(crate) fn inherit(&mut self, previous: &Self) {
         self.issued.clone_from(&previous.issued);
-        let servers = self
-            .issued
-            .entries
-            .iter_mut()
-            .filter_map(|(_, issued)| issued.server.as_mut());
+        let servers = self.issued.values_mut().filter_map(|issued| issued.server.as_mut());
         servers.for_each(|server| server.link = None);
+    }
+
+    /// Returns false if a scan continues from a cursor that is not remembered. The server refuses one that is no number.
+    pub(crate) fn knows(&self, argv: &[&[u8]]) -> bool {
+        let (key, at) = key_and_cursor(argv);
+        let is_continued = |cursor: &&&[u8]| crate::text::number::<u64>(cursor).is_some_and(|number| number > 0);
+        argv.get(at)
+            .filter(is_continued)
+            .is_none_or(|cursor| self.issued.get(key, cursor).is_some())
     }
 
     /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. If its cursor is an alias, returns the command with the real
     /// cursor.
-    ///
-    /// If `is_routed`, the cursor of a `SCAN` has the router's format.
-    pub(crate) fn begin(
-        &mut self,
-        request: u64,
-        position: Option<usize>,
-        argv: &[&[u8]],
-        is_routed: bool,
-    ) -> Option<Vec<Vec<u8>>> {
-        let at = if argv[0].eq_ignore_ascii_case(b"scan") { 1 } else { 2 };
-        let given = *argv.get(at)?;
-        let key = (at == 2).then(|| argv[1].to_vec());
+    pub(crate) fn begin(&mut self, request: u64, position: Option<usize>, argv: &[&[u8]]) -> Option<Vec<Vec<u8>>> {
+        let (key, at) = key_and_cursor(argv);
+        let (key, given) = (key.map(Vec::from), *argv.get(at)?);
         let issued = self.issued.get(key.as_deref(), given);
         let cursor = issued.map_or(given, |issued| &issued.cursor);
-        let start = match is_routed && key.is_none() {
-            true => scan_restart_cursor(cursor),
-            false => 0,
-        };
         let issuer = issued.and_then(|issued| issued.server.clone());
-        let scan = Scan {
-            key,
-            start,
-            issuer: if cursor == start.to_string().as_bytes() {
-                None
-            } else {
-                issuer
-            },
-            position,
-        };
+        let scan = Scan { key, issuer, position };
         self.in_flight.entry(request).or_default().scans.push(scan);
         (cursor != given).then(|| {
             let mut command: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
@@ -215,11 +190,7 @@ impl Scans {
             // If the server closes the connection on `HELLO`, the queued `INFO` is dropped.
             InfoSupport::Unknown if speaks_resp3 => cx.request_server_id(index),
             InfoSupport::Answered => cx.request_server_id(index),
-            InfoSupport::Closes => {
-                let id = &mut cx.connections[index].socket.server_id;
-                id.is_requested = true;
-                id.is_settled = true;
-            }
+            InfoSupport::Closes => {}
             _ if cx.connections.iter().any(|other| other.purpose == Purpose::Probe) => {}
             _ => {
                 let probe = cx.connections.existing_or_new(None, Purpose::Probe);
@@ -263,8 +234,8 @@ impl Scans {
         match (pending.name, position) {
             ("exec", _) => self.execute(session, pending.request),
             ("discard", _) => self.forget(session),
-            (_, None) if pending.binding == Binding::Cursor => return self.begin(pending.request, None, argv, false),
-            (_, Some(_)) if pending.binding == Binding::Cursor => return self.begin(session, position, argv, false),
+            (_, None) if pending.binding == Binding::Cursor => return self.begin(pending.request, None, argv),
+            (_, Some(_)) if pending.binding == Binding::Cursor => return self.begin(session, position, argv),
             _ => {}
         }
         None
@@ -319,7 +290,7 @@ impl Scans {
         let (number, server) = match scan.issuer.as_ref().is_none_or(is_valid) {
             true if replied == b"0" => return None,
             true => (str::from_utf8(replied).ok()?.parse().ok()?, Some(server?.clone())),
-            false => (scan.start, None),
+            false => (0, None),
         };
         let cursor = number.to_string().into_bytes();
         let is_same = |other: &Issued| match (&server, &other.server) {

@@ -11,24 +11,37 @@ use alloc::vec::Vec;
 use crate::cluster::bus::SlotSet;
 use crate::cluster::{ClusterNode, OpenSlot, OpenWay, SLOTS, SlotMap};
 
+/// Slots as sorted ranges. Each remembered cursor has two sets, and a bitmap would be far larger.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+struct Slots(Vec<(u16, u16)>);
+
+impl Slots {
+    fn contains(&self, slot: u16) -> bool {
+        let index = self.0.partition_point(|(_, last)| *last < slot);
+        self.0.get(index).is_some_and(|(first, _)| *first <= slot)
+    }
+}
+
 /// The slots of one node at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Ownership {
     id: String,
     /// The node's config epoch, which increases when the node regains a slot.
     epoch: Option<u64>,
-    owned: SlotSet,
+    owned: Slots,
     open: Vec<OpenSlot>,
 }
 
 impl Ownership {
-    pub(crate) fn of(node: &ClusterNode, map: &SlotMap) -> Self {
+    pub(super) fn of(node: &ClusterNode, map: &SlotMap) -> Self {
         let ranges = map.ranges().into_iter().map(|range| range.slots);
         let owned = ranges.filter(|slots| map.node_for_slot(*slots.start()) == Some(node));
         Self {
             id: node.id.clone(),
             epoch: node.config_epoch,
-            owned: owned.flatten().collect(),
+            owned: Slots(SlotSet::from_iter(owned.flatten()).ranges()),
             open: map.open_slots().to_vec(),
         }
     }
@@ -45,6 +58,7 @@ impl Ownership {
 
 /// An open slot whose source has been scanned.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Migration {
     source: String,
     source_epoch: Option<u64>,
@@ -60,8 +74,9 @@ impl Migration {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Progress {
-    covered: SlotSet,
+    covered: Slots,
     migrations: BTreeMap<u16, Migration>,
 }
 
@@ -69,15 +84,15 @@ impl Progress {
     /// Records a pass of a node whose ID and epoch stayed the same. `end` is from `view`. Returns whether it covered a
     /// new slot.
     pub(super) fn add_pass(&mut self, start: &Ownership, end: &Ownership, view: &SlotMap) -> bool {
-        let before = self.covered.clone();
+        let mut covered = SlotSet::from_iter(self.covered.0.iter().flat_map(|(first, last)| *first..=*last));
         let is_kept = |slot| start.owned.contains(slot) && end.owned.contains(slot);
         for slot in (0..SLOTS).filter(|slot| is_kept(*slot) && !start.is_open(*slot) && !end.is_open(*slot)) {
-            self.covered.insert(slot);
+            covered.insert(slot);
         }
         self.migrations.retain(|slot, migration| {
             let (is_unfinished, is_target) = (migration.is_unfinished(*slot, view), migration.target == end.id);
             if is_unfinished && is_target && start.is_open(*slot) && end.is_open(*slot) {
-                self.covered.insert(*slot);
+                covered.insert(*slot);
             }
             is_unfinished && !is_target
         });
@@ -90,7 +105,7 @@ impl Progress {
             };
             self.migrations.insert(open.slot, migration);
         }
-        self.covered != before
+        core::mem::replace(&mut self.covered, Slots(covered.ranges())) != self.covered
     }
 
     pub(super) fn is_covered(&self, slot: u16) -> bool {
