@@ -426,7 +426,7 @@ pub enum quorate_status {
     QUORATE_ERR_NO_LEASE = -937,
     /// etcd: {@core revision::client::Failure::NoSession}
     QUORATE_ERR_NO_SESSION = -938,
-    /// The fencing token is lower than one that was already admitted.
+    /// The fencing token is lower than one that was already admitted, or than a revision that the client has seen.
     QUORATE_ERR_STALE_TOKEN = -939,
     /// A Snowflake ID worker has no worker number, or cannot get one.
     QUORATE_ERR_NO_NUMBER = -940,
@@ -454,6 +454,8 @@ pub enum quorate_status {
     QUORATE_ERR_CONNECTION_REJECTED = -951,
     /// {@core revision::cluster::Error::InvalidResponse}
     QUORATE_ERR_INVALID_RESPONSE = -952,
+    /// A key below the name of a lock or an election has no lease, so it would block all waiters for ever.
+    QUORATE_ERR_KEY_WITHOUT_LEASE = -953,
     /// The client's URL is invalid. The error message gives the reason, and never includes the password.
     QUORATE_ERR_INVALID_URL = -1001,
     /// The client's pending commands exceed its limit in bytes. Wait for some replies, then submit again.

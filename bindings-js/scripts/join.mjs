@@ -13,7 +13,8 @@ const JOINED_ENTRIES = ["node.js", "etcd.js", "testing.js"];
 
 /** Files that replace modules which several entries share. The names that a file's modules export must differ. */
 const SHARED_FILES = {
-  "joined/base.js": ["instance", "json", "check", "call", "argument", "client/options"],
+  "joined/base.js": ["instance", "json", "check", "call", "argument", "scratch", "secrets", "client/options"],
+  "joined/telemetry.js": ["telemetry", "client/constants"],
   "joined/values.js": ["resp/value", "resp/shape"],
   "joined/reader.js": ["resp/limits", "resp/long", "resp/text", "resp/token", "resp/tape", "resp/reader"],
   "joined/revision.js": ["revision/wasm", "revision/codec", "revision/call"],

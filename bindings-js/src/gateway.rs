@@ -45,6 +45,10 @@ fn proxy(members: u32, timeout_ms: f64, cache_ms: f64) -> proxy::Proxy {
 
 #[wasm_bindgen]
 impl RawGateway {
+    pub fn allow(&mut self, name: &str) {
+        self.gateway.allow(name);
+    }
+
     pub fn accept(&mut self) -> u32 {
         self.gateway.accept()
     }

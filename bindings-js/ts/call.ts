@@ -2,6 +2,7 @@
 import { ArgumentError, describe, isBytes, type QuorateError } from "./error.js";
 import type { Glue, Instance } from "./instance.js";
 import { parse } from "./json.js";
+import { withoutSecrets } from "./secrets.js";
 
 /** What a call says that was refused: its code, its words, and what else there is. */
 export interface Refusal {
@@ -91,7 +92,7 @@ export function callsOf(raw: Refusing, { fromOutbox, memory, trapped }: Instance
       for (const name of WORDS) if (output[name] !== undefined) output[name] = word(output[name]);
       for (const name of LISTS) if (output[name] !== undefined) output[name] = (output[name] as unknown[]).map(word);
     }
-    return list as Output[];
+    return withoutSecrets(list) as Output[];
   }
 
   function checkState(value: unknown): void {

@@ -16,17 +16,17 @@
  * @packageDocumentation
  */
 import "./revision/inline.js";
-import type * as Diagnostics from "node:diagnostics_channel";
 import type * as Dns from "node:dns";
 import type * as Http2 from "node:http2";
 import type * as Https from "node:https";
 import type * as Tls from "node:tls";
 import { withoutExponent } from "./argument.js";
-import { checkText, checkWord } from "./check.js";
+import { checkWord } from "./check.js";
 import { checkOptions, timeLimit } from "./client/options.js";
 import { ArgumentError } from "./error.js";
-import { DEFAULT_PORT, DEFAULT_TTL_S } from "./etcd/defaults.js";
+import { DEFAULT_TTL_S } from "./etcd/defaults.js";
 import { Driver, Running } from "./etcd/driver.js";
+import { type Endpoint, pageUrl, parseEndpoints } from "./etcd/endpoints.js";
 import { grpcPool } from "./etcd/grpc.js";
 import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
 import {
@@ -36,8 +36,11 @@ import {
   fetchTransport,
   jsonPool,
   nodeModules,
+  tlsOptions,
 } from "./etcd/http.js";
+import type { EtcdListener } from "./etcd/listeners.js";
 import { pooledTransport } from "./etcd/pools.js";
+import { Spans } from "./etcd/spans.js";
 import { textOf } from "./etcd/text.js";
 import { Transaction } from "./etcd/transaction.js";
 import { checkData } from "./instance.js";
@@ -65,9 +68,14 @@ import type {
   TxnRequest,
   TxnResponse,
 } from "./revision/index.js";
+import type { EtcdEvent, EtcdStats } from "./revision/reports.js";
+import type { TelemetryOptions } from "./telemetry.js";
 
 export { Holder, IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
 export type { TlsOptions } from "./etcd/http.js";
+export type { EtcdListener } from "./etcd/listeners.js";
+export type { EtcdEvent, EtcdStats } from "./revision/reports.js";
+export type { Meter, TelemetryOptions, Tracer } from "./telemetry.js";
 export { Transaction } from "./etcd/transaction.js";
 export { ArgumentError, type Changed, type KeyValue, QuorateError, RevisionError } from "./revision/index.js";
 
@@ -81,10 +89,12 @@ export interface EtcdOptions {
   readonly password?: string | undefined;
   /** The time in milliseconds that a request may take, including its retries. Default 10,000. */
   readonly timeoutMs?: number | undefined;
-  /** The authorities and the client certificate for `https`. Only in Node. */
+  /** The authorities and the client certificate. All endpoints must then begin with `https://`. Only in Node. */
   readonly tls?: TlsOptions | undefined;
   /** The function that sends requests. Default: `node:http` and `node:http2` in Node, and the global `fetch` elsewhere. It must not retry. */
   readonly fetch?: typeof fetch | undefined;
+  /** Gives each call, commit and acquisition a span and a duration, and reports the statistics. */
+  readonly telemetry?: TelemetryOptions | undefined;
 }
 
 /** Options of a request. */
@@ -103,7 +113,7 @@ export interface HoldOptions {
 
 /** The items of {@link Etcd.watch} or {@link Etcd.observe}. It starts with its first read. */
 export interface Watch<Item> extends AsyncGenerator<Item, void> {
-  /** Whether it is established on a member that has a quorum. This is false within five seconds of a fault. */
+  /** Whether it is known to be current. This is false within five seconds of a fault. */
   readonly isLive: boolean;
 }
 
@@ -129,17 +139,15 @@ export class Etcd {
       [this.#driver, this.#namespace] = [options.driver, options.namespace];
       return;
     }
-    checkOptions(options, ["protocol", "user", "password", "timeoutMs", "tls", "fetch"], "Etcd");
-    const { protocol = "auto", user, password, timeoutMs, tls } = options;
+    checkOptions(options, ["protocol", "user", "password", "timeoutMs", "tls", "fetch", "telemetry"], "Etcd");
+    const { protocol = "auto", user, password, timeoutMs, tls, telemetry } = options;
     checkWord(protocol, ["auto", "json", "grpc"], "protocol");
     const load = options.fetch === undefined ? nodeModules() : undefined;
     if (!load && protocol === "grpc")
       throw new ArgumentError('the protocol "grpc" works only in Node, and not together with fetch');
-    const texts = typeof endpoints === "string" ? [endpoints] : [...endpoints];
-    const urls = texts.map(parseEndpoint);
     if (tls !== undefined) checkOptions(tls, ["ca", "cert", "key", "passphrase", "servername"], "tls");
-    if (tls !== undefined && !urls.some((url) => url.protocol === "https:"))
-      throw new ArgumentError("tls requires an endpoint that begins with https://");
+    if (!(Symbol.iterator in Object(endpoints))) throw new ArgumentError("endpoints must be a URL or a list of URLs");
+    const members = parseEndpoints(typeof endpoints === "string" ? [endpoints] : [...endpoints], tls);
     const isBrowser = pageUrl() !== undefined;
     const maxInFlight = isBrowser ? MAX_IN_FLIGHT_IN_BROWSERS : undefined;
     const seed = Math.floor(Math.random() * 2 ** 53);
@@ -148,7 +156,7 @@ export class Etcd {
         "tls works only in Node, and not together with fetch; pass a fetch that has these settings",
       );
     const machine = new ClusterClient({
-      endpoints: texts,
+      endpoints: members.map(({ url }) => url),
       user,
       password,
       timeoutMs,
@@ -157,7 +165,11 @@ export class Etcd {
       isBrowser,
       protocol: load && protocol,
     });
-    this.#driver = new Driver(machine, load ? nodeTransport(urls, tls, load) : fetchTransport(urls, options.fetch));
+    this.#driver = new Driver(
+      machine,
+      load ? nodeTransport(members, tls, load) : fetchTransport(members, options.fetch),
+    );
+    if (telemetry !== undefined) this.#driver.spans = new Spans(telemetry, machine, members, this.#driver.closed);
     this.#namespace = new Uint8Array();
   }
 
@@ -178,6 +190,29 @@ export class Etcd {
 
   /** Calls {@link close}, for `await using`. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
+
+  /** Changes the password for all later logins. Without `user`, the user stays the same. */
+  login(password: string, options: { readonly user?: string | undefined } = {}): void {
+    checkOptions(options, ["user"], "login");
+    this.#driver.machine.login(password, this.#driver.now(), options.user);
+    this.#driver.flush();
+  }
+
+  /** Adds a listener for the events of `level` and above, by default for all. In Node, they also go to the `diagnostics_channel` named `quorate:etcd`. */
+  onEvent(listener: EtcdListener, options: { readonly level?: EtcdEvent["level"] | undefined } = {}): void {
+    checkOptions(options, ["level"], "onEvent");
+    this.#driver.listeners.add(listener, options.level ?? "debug");
+  }
+
+  /** Removes a listener, if it was added. */
+  offEvent(listener: EtcdListener): void {
+    this.#driver.listeners.remove(listener);
+  }
+
+  /** Returns the current statistics. After closing, the counters keep their last values. */
+  stats(): EtcdStats {
+    return this.#driver.machine.stats();
+  }
 
   /** Returns the value of a key as text, or `null` if it does not exist. It is rejected with the code `invalid_message` if the value is not UTF-8. */
   async get(key: Data, options: CallOptions = {}): Promise<string | null> {
@@ -225,7 +260,7 @@ export class Etcd {
     if (ttlS === undefined) return (await this.#request({ put }, signal)).put!.header.revision;
     checkPositive(ttlS, "ttlS");
     if (put.lease) throw new ArgumentError("pass either ttlS or lease");
-    const response = await this.#driver.result(
+    const response = await this.#driver.call(
       (now) => this.#driver.machine.putWithTtl(put.key, put.value, ttlS, now, this.#namespace),
       signal,
     );
@@ -255,7 +290,7 @@ export class Etcd {
     checkOptions(options, ["signal"], "call");
     const json = toJson(body ?? {});
     return JSON.parse(
-      (await this.#driver.result((now) => this.#driver.machine.callRaw(path, json, now), options.signal)) as string,
+      (await this.#driver.call((now) => this.#driver.machine.callRaw(path, json, now), options.signal)) as string,
     );
   }
 
@@ -282,13 +317,13 @@ export class Etcd {
     session.start(this.#driver.now());
     return this.#acquire(
       session,
-      async (running) => new Lease(running, (await running.next(["started"], options.signal)).lease),
+      async (running) => new Lease(running, (await running.acquire(["started"], options.signal)).lease),
     );
   }
 
   /**
    * Acquires a lock, in one queue with `etcdctl lock`. It uses all keys below `name/`. The wait has no deadline, but is rejected with the code
-   * `session_expired` if an outage outlasts its lease.
+   * `session_expired` if an outage outlasts its lease, or `unreachable` if the client has never reached etcd.
    */
   async lock(name: Data, options: HoldOptions = {}): Promise<Lock> {
     return this.#lock(name, options, Infinity);
@@ -309,7 +344,7 @@ export class Etcd {
     mutex.lock();
     return this.#acquire(mutex, async (running) => {
       if (waitMs !== Infinity) running.limitWait(Math.ceil(waitMs));
-      const { token } = await running.next(["held"], options.signal);
+      const { token } = await running.acquire(["held"], options.signal);
       return new Lock(
         running,
         token,
@@ -323,7 +358,7 @@ export class Etcd {
     const election = new Election(name, sessionFor(options, "lead"));
     election.campaign(value);
     return this.#acquire(election, async (running) => {
-      const { leader } = await running.next(["elected"], options.signal);
+      const { leader } = await running.acquire(["elected"], options.signal);
       return new Leader(
         running,
         Number(leader.rev),
@@ -337,11 +372,8 @@ export class Etcd {
     const worker = new Worker({ ...config, name });
     worker.claim(Date.now(), this.#driver.now());
     return this.#acquire(worker, async (running) => {
-      await running.next(["held"], signal);
-      return new IdWorker(
-        running,
-        running.update((held) => held.number ?? 0),
-      );
+      await running.acquire(["held"], signal);
+      return new IdWorker(running);
     });
   }
 
@@ -353,7 +385,7 @@ export class Etcd {
    * `relisted` set. It ends with its `for await`, by `return()`, or by throwing the reason of `signal`.
    *
    * With `startRevision`, it yields the changes from that revision on, in place of the current state. To resume, pass the last item's revision plus one.
-   * It then throws with the code `compacted` if that item's is gone.
+   * It then throws with the code `compacted` if that item's is gone, with the oldest remaining one as `compactRevision`.
    */
   watch(
     key: Data,
@@ -387,7 +419,7 @@ export class Etcd {
   }
 
   #request(request: Request, signal: AbortSignal | undefined): Promise<Response> {
-    return this.#driver.result(
+    return this.#driver.call(
       (now) => this.#driver.machine.call(request, now, this.#namespace),
       signal,
     ) as Promise<Response>;
@@ -456,16 +488,19 @@ class View {
   }
 }
 
-function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: (name: string) => unknown): Transport {
+function nodeTransport(
+  endpoints: readonly Endpoint[],
+  tls: TlsOptions | undefined,
+  load: (name: string) => unknown,
+): Transport {
   if (tls !== undefined) checkCredentials(tls, load("node:tls") as typeof Tls);
-  const transport = pooledTransport(load("node:dns") as typeof Dns, ({ member, message }, options) => {
-    const url = urls[member]!;
-    if (message) return grpcPool(load("node:http2") as typeof Http2, url, { ...options, ...tls });
-    return jsonPool(load(`node:${url.protocol.slice(0, -1)}`) as typeof Https, url, { ...options, ...tls });
+  return pooledTransport(load("node:dns") as typeof Dns, ({ member, message }, socketOptions) => {
+    const endpoint = endpoints[member]!;
+    const hasTls = endpoint.tlsName !== null;
+    const options = { ...socketOptions, ...(hasTls && tlsOptions(endpoint, tls, load("node:tls") as typeof Tls)) };
+    if (message) return grpcPool(load("node:http2") as typeof Http2, endpoint, options);
+    return jsonPool(load(hasTls ? "node:https" : "node:http") as typeof Https, endpoint, options);
   });
-  const log = (message: string): void =>
-    (load("node:diagnostics_channel") as typeof Diagnostics).channel("quorate:etcd").publish({ message });
-  return { ...transport, log: (line) => queueMicrotask(() => log(line)) };
 }
 
 function endOf(key: Data, prefix: boolean | undefined): Data {
@@ -479,7 +514,7 @@ function checkPositive(value: number, name: string): void {
 }
 
 /** Waits for a promise, but no longer than `milliseconds`. */
-async function atMost(milliseconds: number, promise: Promise<void>): Promise<void> {
+async function atMost(milliseconds: number, promise: Promise<unknown>): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   await Promise.race([promise, new Promise((resolve) => (timer = setTimeout(resolve, milliseconds)))]);
   clearTimeout(timer);
@@ -495,32 +530,6 @@ function sessionFor(options: HoldOptions, method: string): Session {
 function dataOf(value: Data): Data {
   if (typeof value === "number" && Number.isFinite(value)) return withoutExponent(value);
   return ["number", "bigint", "boolean"].includes(typeof value) ? String(value) : value;
-}
-
-/** Returns the URL of the page or web worker, if this runs in one. */
-function pageUrl(): string | undefined {
-  return (globalThis as { location?: { href?: string } }).location?.href;
-}
-
-function parseEndpoint(text: string): URL {
-  checkText(text, "endpoints");
-  let url: URL | undefined;
-  try {
-    url = new URL(text, pageUrl());
-  } catch {
-    // The check below reports it.
-  }
-  if (text.includes("@") && (url === undefined || url.username !== "" || url.password !== "" || url.host === "")) {
-    throw new ArgumentError("an endpoint must not contain a login; pass user and password instead");
-  }
-  if (url === undefined || !/^https?:$/u.test(url.protocol) || text.includes(",")) {
-    throw new ArgumentError(
-      `an endpoint must be one URL that begins with http:// or https://, found ${JSON.stringify(text)}`,
-    );
-  }
-  // `URL` hides the ports 80 and 443, unless the scheme is one that it does not know.
-  if (URL.parse(text.replace(/^\s*https?:/iu, "etcd:"))?.port === "") url.port = String(DEFAULT_PORT);
-  return url;
 }
 
 function toJson(body: object): string {

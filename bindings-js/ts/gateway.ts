@@ -11,6 +11,7 @@ import { checkText } from "./check.js";
 import { ArgumentError } from "./error.js";
 import { OwnedHandle, checkCount, checkData, instanceOf } from "./instance.js";
 import { revisionError } from "./revision/error.js";
+import { withoutSecrets } from "./secrets.js";
 
 const instance = instanceOf(raw, "quorate/gateway");
 instance.startSync(module());
@@ -50,14 +51,19 @@ export class Gateway {
   /**
    * Creates a proxy for the members at `memberUrls`. Each request has its member's host and path prefix.
    * The member list names `url`, the gateway's own client URL. A member may take `timeoutMs`. Serializable reads are cached for `cacheMs`.
+   *
+   * It refuses web pages, and any host name but `localhost` and that of `url`, unless `allow` has that origin or name.
    */
-  static ofProxyAt(url: string, memberUrls: readonly string[], { timeoutMs = 5_000, cacheMs = 1_000 }: { timeoutMs?: number; cacheMs?: number } = {}): Gateway {
+  static ofProxyAt(url: string, memberUrls: readonly string[], { timeoutMs = 5_000, cacheMs = 1_000, allow = [] }: { timeoutMs?: number; cacheMs?: number; allow?: readonly string[] } = {}): Gateway {
     checkText(url, "url");
     checkCounts({ timeoutMs, cacheMs });
     if (!Array.isArray(memberUrls) || !memberUrls.every((member) => typeof member === "string" && /^\S+$/u.test(member))) {
       throw new ArgumentError("memberUrls must be an array of URLs");
     }
-    return new Gateway(() => raw.gateway_of_proxy_at(url, memberUrls.join("\n"), timeoutMs, cacheMs));
+    if (!Array.isArray(allow) || !allow.every((name) => typeof name === "string")) throw new ArgumentError("allow must be an array of origins and host names");
+    const gateway = new Gateway(() => raw.gateway_of_proxy_at(url, memberUrls.join("\n"), timeoutMs, cacheMs));
+    for (const name of allow) gateway.#tell({}, (proxy) => proxy.allow(name));
+    return gateway;
   }
 
   /** {@core} */
@@ -99,7 +105,7 @@ export class Gateway {
       if (kind === 1) outputs.push({ kind: "connect", link, member });
       else outputs.push(kind === 2 ? { kind: "send", link, bytes: instance.fromOutbox() } : { kind: "close", link });
     }
-    return outputs;
+    return withoutSecrets(outputs);
   }
 
   /** Gives its memory back now. */

@@ -32,7 +32,7 @@ export type { Message, Reply, ReplyShape } from "./client/index.js";
 export type { ClientEvent, ClientStats, Credentials, EventLevel, Nodes } from "./client/index.js";
 export type { AddressMap } from "./client/connections.js";
 export type { CredentialProvider } from "./client/credentials.js";
-export type { Meter, TelemetryOptions, Tracer } from "./client/telemetry.js";
+export type { Meter, TelemetryOptions, Tracer } from "./telemetry.js";
 export type { ClientListener } from "./client/listeners.js";
 export type { LockOptions, RedisLock } from "./client/lock.js";
 export type { MessageListener } from "./client/message-listeners.js";

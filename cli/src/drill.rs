@@ -132,9 +132,12 @@ impl Session {
 
     /// Reports a run without faults that has failed, or that has shown nothing to drill for this `reason`.
     fn refuse(&self, probe: Outcome, reason: Option<String>) -> Result<Exit, Error> {
-        let work_failure = probe.work_failure.map(work::describe_failure).transpose()?;
+        let work_failure = probe
+            .work_failure
+            .map(|failure| work::describe_failure(failure, &probe.world))
+            .transpose()?;
         let (exit, verdict, error) = if let Some(cause) = probe.failure {
-            let output = probe.output.into_end(usize::MAX)?;
+            let output = probe.output.into_end(usize::MAX, &probe.world)?;
             let report = Reporter::default().report(&probe.world)?;
             let text = format!("{output}\n\n{cause}\n{}{report}", FaultSearch::remark(false, true));
             if !self.is_json {
@@ -165,7 +168,7 @@ impl Session {
         };
         let options = ["--incident", incident].into_iter();
         let options = Vec::from_iter(options.chain(self.options.iter().map(String::as_str)));
-        let repeat = runs.command_line("drill", &options);
+        let repeat = runs.command_line("drill", &options, &outcome.world);
         let shown_lines = if self.incidents.len() > 1 {
             SHOWN_LINES
         } else {
@@ -206,8 +209,11 @@ fn add_row(
 ) -> Result<Option<&'static str>, Error> {
     let world = &outcome.world;
     let last_lines = || -> Result<String, Error> {
-        let work_failure = outcome.work_failure.map(work::describe_failure).transpose()?;
-        let lines = outcome.output.into_quote(shown_lines)?;
+        let work_failure = outcome
+            .work_failure
+            .map(|failure| work::describe_failure(failure, world))
+            .transpose()?;
+        let lines = outcome.output.into_quote(shown_lines, world)?;
         Ok(lines + &work_failure.map_or(String::new(), |text| format!("\n{text}")))
     };
     let rerun = || Rerun {

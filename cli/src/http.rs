@@ -1,7 +1,7 @@
 //! The HTTP server of the control port and of the Lab.
 
 use std::convert::Infallible;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use http_body_util::Full;
@@ -11,6 +11,7 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{HeaderMap, StatusCode};
 use hyper_util::rt::TokioIo;
+use quorate::revision::gateway::{Admission, Refusal};
 use serde::Serialize;
 use tokio::net::TcpListener;
 
@@ -49,8 +50,10 @@ pub(crate) fn serve<F: Future<Output = Response> + Send + 'static>(
     pages: Pages,
     handle: impl Fn(Request) -> F + Clone + Send + 'static,
 ) {
+    let mut admission = Admission::default();
+    admission.allow(&name);
     let guarded = move |request: Request| {
-        let response = match refusal(request.headers(), &name, pages) {
+        let response = match refusal(request.headers(), &admission, pages) {
             Some(reason) => Err(error(StatusCode::FORBIDDEN, &reason)),
             None => Ok(handle(request)),
         };
@@ -80,25 +83,17 @@ pub(crate) fn serve<F: Future<Output = Response> + Send + 'static>(
 }
 
 /// Returns why a request may come from a web page of another origin.
-fn refusal(headers: &HeaderMap, name: &str, pages: Pages) -> Option<String> {
+fn refusal(headers: &HeaderMap, admission: &Admission, pages: Pages) -> Option<String> {
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-    let authority = text(HOST.as_str()).unwrap_or("localhost");
-    let host = match authority.rsplit_once(':') {
-        Some((host, port)) if !port.ends_with(']') => host,
-        _ => authority,
-    };
-    // A page can point its own domain at this port (DNS rebinding), but its requests then name that domain.
-    let is_name = |known: &str| host.eq_ignore_ascii_case(known);
-    if host.trim_matches(['[', ']']).parse::<IpAddr>().is_err() && !is_name("localhost") && !is_name(name) {
-        return Some(format!(
-            "the host {host:?} is not allowed; use an IP address, or the announced host"
-        ));
-    }
-    let is_own = |origin: &str| pages == Pages::Own && origin.strip_prefix("http://") == Some(authority);
+    let host = text(HOST.as_str());
+    let is_own = |origin: &&str| pages == Pages::Own && origin.strip_prefix("http://") == host;
     let is_link = pages == Pages::Own && text("sec-fetch-mode") == Some("navigate");
-    let is_foreign = text(ORIGIN.as_str()).is_some_and(|origin| !is_own(origin))
-        || (matches!(text("sec-fetch-site"), Some("cross-site" | "same-site")) && !is_link);
-    is_foreign.then(|| "web pages of other origins may not use this port".into())
+    let origin = text(ORIGIN.as_str()).filter(|origin| !is_own(origin));
+    let fetch_site = if is_link { None } else { text("sec-fetch-site") };
+    Some(match admission.check(host, origin, fetch_site).err()? {
+        Refusal::Host(host) => format!("the host {host:?} is not allowed; use an IP address, or the announced host"),
+        Refusal::Page(_) => "web pages of other origins may not use this port".into(),
+    })
 }
 
 pub(crate) fn respond(status: StatusCode, content_type: &'static str, body: impl Into<Bytes>) -> Response {

@@ -2,10 +2,12 @@
 
 use std::ffi::OsString;
 use std::fs::File;
-use std::io::{self, Read, Seek, SeekFrom};
+use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
+use std::path::PathBuf;
 use std::process::Stdio;
 use std::time::Duration;
 
+use quorate_simulator::World;
 use tempfile::NamedTempFile;
 use tokio::process::Command;
 
@@ -34,23 +36,24 @@ pub(crate) struct Failure {
     pub(crate) has_exited: bool,
 }
 
-/// A run's stdout and stderr. Dropping this deletes the file.
+/// A run's stdout and stderr. Dropping this deletes the file. What is shown or kept of it has the stand-ins for
+/// the passwords of the run's `world`.
 pub(crate) struct Output(NamedTempFile);
 
 impl Output {
     /// Returns the last lines. If there is more, it keeps the file and names it.
-    pub(crate) fn into_end(self, most_lines: usize) -> Result<String, Error> {
-        self.read_end(most_lines)
+    pub(crate) fn into_end(self, most_lines: usize, world: &World) -> Result<String, Error> {
+        self.read_end(most_lines, world)
             .map_err(Error::io("cannot read the command's output"))
     }
 
     /// Returns the last lines, each behind a line break and a bar.
-    pub(crate) fn into_quote(self, most_lines: usize) -> Result<String, Error> {
-        let end = self.into_end(most_lines)?;
+    pub(crate) fn into_quote(self, most_lines: usize, world: &World) -> Result<String, Error> {
+        let end = self.into_end(most_lines, world)?;
         Ok(end.lines().flat_map(|line| ["\n| ", line]).collect())
     }
 
-    fn read_end(self, most_lines: usize) -> io::Result<String> {
+    fn read_end(self, most_lines: usize, world: &World) -> io::Result<String> {
         let mut file = File::open(self.0.path())?;
         let start = file.metadata()?.len().saturating_sub(SHOWN_BYTES);
         file.seek(SeekFrom::Start(start))?;
@@ -62,15 +65,27 @@ impl Output {
             .len()
             .saturating_sub(most_lines)
             .max(usize::from(start > 0 && lines.len() > 1));
-        let shown = lines[first..].join("\n");
+        let shown = world.hide_passwords(lines[first..].join("\n"));
         if start == 0 && first == 0 {
             return Ok(shown);
         }
         Ok(format!(
             "(the whole output is in {})\n{shown}",
-            self.0.keep()?.1.display()
+            self.keep(world)?.display()
         ))
     }
+
+    fn keep(self, world: &World) -> io::Result<PathBuf> {
+        let mut kept = BufWriter::new(log_file()?);
+        for line in BufReader::new(File::open(self.0.path())?).split(b'\n') {
+            writeln!(kept, "{}", world.hide_passwords(String::from_utf8_lossy(&line?)))?;
+        }
+        Ok(kept.into_inner()?.keep()?.1)
+    }
+}
+
+fn log_file() -> io::Result<NamedTempFile> {
+    tempfile::Builder::new().prefix("quorate-").suffix(".log").tempfile()
 }
 
 /// Runs a command until it exits or `deadline` gives a reason to end it, and returns how it has failed, if it has.
@@ -80,8 +95,7 @@ pub(crate) async fn run(
     variables: &Variables,
     deadline: impl Future<Output = Result<Stop, Error>>,
 ) -> Result<(Option<Failure>, Output), Error> {
-    let output = tempfile::Builder::new().prefix("quorate-").suffix(".log").tempfile();
-    let output = output.map_err(Error::io("cannot create a file for the command's output"))?;
+    let output = log_file().map_err(Error::io("cannot create a file for the command's output"))?;
     let words = variables.expand_words(command)?;
     let spawned = spawn(&words, variables, output.as_file());
     let mut group = spawned.map_err(Error::io(format!("cannot run {}", words[0].display())))?;

@@ -154,8 +154,9 @@ impl Runs {
             .ok_or(Error::Stopped)?
     }
 
-    /// Returns the shell command that repeats a run, which `options` select.
-    pub(crate) fn command_line(&self, verb: &str, options: &[&str]) -> String {
+    /// Returns the shell command that repeats a run, which `options` select. It has the stand-ins for the passwords of that
+    /// run's `world`.
+    pub(crate) fn command_line(&self, verb: &str, options: &[&str], world: &World) -> String {
         let Test {
             deployment,
             command,
@@ -169,12 +170,16 @@ impl Runs {
             .chain(options.iter().copied());
         let mut words = Vec::from_iter(start.chain(is_strict.then_some("--strict")).map(String::from));
         let ports = deployment.ports.iter().map(|port| ("ports", port.to_string()));
-        let logins = deployment.guest_settings().map(|(name, value)| (name, value.clone()));
+        let logins = deployment
+            .guest_settings()
+            .map(|(name, value)| (name, world.recorded_setting(name, value)));
         let settings = deployment
             .settings
             .iter()
             .map(|(name, value)| ("set", format!("{name}={value}")));
-        let variables = variables.iter().map(|(name, value)| ("env", format!("{name}={value}")));
+        let variables = variables
+            .iter()
+            .map(|(name, value)| ("env", format!("{name}={}", world.hide_passwords(value))));
         for (name, value) in ports
             .chain(logins)
             .chain(variables)
@@ -187,7 +192,7 @@ impl Runs {
             }
         }
         words.push("--".into());
-        words.extend(command.iter().map(|word| word.to_string_lossy().into_owned()));
+        words.extend(command.iter().map(|word| world.hide_passwords(word.to_string_lossy())));
         // Arguments cannot contain NUL, which is all that cannot be quoted.
         shlex::try_join(words.iter().map(String::as_str)).unwrap_or_default()
     }
@@ -292,9 +297,10 @@ async fn explain_waiting(listener: &Listener, work: Option<&Work>) -> Infallible
         )
     };
     if let Ok((is_served, unserved, false)) = listener.with_world(ask).await {
-        let failure = work.and_then(Work::take_failure).map(crate::work::describe_failure);
-        let hint = match failure {
-            Some(Ok(failure)) => failure,
+        let failure = work.and_then(Work::take_failure);
+        let describe = move |world: &mut World| crate::work::describe_failure(failure?, world).ok();
+        let hint = match listener.with_world(describe).await {
+            Ok(Some(failure)) => failure,
             _ if work.is_some() && is_served => "--work has not succeeded often enough yet.".into(),
             _ if work.is_some() => unserved,
             _ if is_served => WORK_HINT.into(),

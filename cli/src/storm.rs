@@ -84,14 +84,14 @@ fn report(runs: &Runs, outcome: Outcome, remark: &str, has_incidents: bool) -> R
     let seed_text = seed.to_string();
     let (report, output) = (
         Reporter::default().report(&outcome.world)?,
-        outcome.output.into_end(usize::MAX)?,
+        outcome.output.into_end(usize::MAX, &outcome.world)?,
     );
     let options = Vec::from_iter(
         ["--seed", &seed_text]
             .into_iter()
             .chain(has_incidents.then_some("--incidents")),
     );
-    let repeat = runs.command_line("storm", &options);
+    let repeat = runs.command_line("storm", &options, &outcome.world);
     let report = storm_report(seed, &cause, remark, &report, &repeat);
     crate::print(format!("{output}\n\n{report}").trim_start());
     Ok(Exit::Failure)

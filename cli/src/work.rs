@@ -58,6 +58,6 @@ impl Work {
     }
 }
 
-pub(crate) fn describe_failure((cause, output): (String, Output)) -> Result<String, Error> {
-    Ok(format!("--work: {cause}{}", output.into_quote(SHOWN_LINES)?))
+pub(crate) fn describe_failure((cause, output): (String, Output), world: &World) -> Result<String, Error> {
+    Ok(format!("--work: {cause}{}", output.into_quote(SHOWN_LINES, world)?))
 }

@@ -76,6 +76,8 @@ mod etcd;
 pub mod hash;
 #[cfg(feature = "resp")]
 mod host;
+#[cfg(any(feature = "client", feature = "revision"))]
+mod level;
 #[cfg(any(feature = "cluster", feature = "sentinel"))]
 mod parts;
 #[cfg(feature = "raft")]
@@ -89,7 +91,7 @@ pub mod resp;
 pub mod revision;
 #[cfg(feature = "serde")]
 pub mod saved;
-#[cfg(any(feature = "sentinel", feature = "replication", feature = "revision"))]
+#[allow(unused_macros, unused_imports, reason = "each feature uses some of them")]
 mod secrets;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;

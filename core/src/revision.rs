@@ -94,7 +94,9 @@ pub mod gateway {
     #[doc(no_inline)]
     pub use super::{InvalidMessage, Served};
     pub use crate::etcd::client::http::{HttpClient, HttpFailure, HttpRequest};
-    pub use crate::etcd::server::{About, Accounts, Front, FrontOutput, Gateway};
+    #[cfg(feature = "grpc")]
+    pub use crate::etcd::server::PasswordFilter;
+    pub use crate::etcd::server::{About, Accounts, Admission, Front, FrontOutput, Gateway, Refusal};
     pub use crate::etcd::wire::sockets::{LinkId, Output};
 
     #[cfg(feature = "grpc")]

@@ -84,7 +84,7 @@ pub struct Redis(Arc<Owner>);
 #[derive(Debug)]
 struct Owner(
     Arc<Shared>,
-    #[cfg(feature = "opentelemetry")] Option<telemetry::Observer>,
+    #[cfg(feature = "opentelemetry")] Option<telemetry::RedisObserver>,
 );
 
 impl Owner {

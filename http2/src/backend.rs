@@ -5,7 +5,7 @@ use quorate::revision::gateway::{self, Gateway};
 use quorate_simulator::{GuestOutput, Kind, World};
 
 /// An action for the driver to perform. Handle outputs in order, and ignore those for a link without a socket.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub enum Output {
     /// Connect to a member, as [`gateway::Output::Connect`] describes. Only a proxy emits this.
     Connect {
@@ -26,6 +26,17 @@ pub enum Output {
         /// The connection ID.
         link: u64,
     },
+}
+
+/// Omits the bytes to send, which can hold a password.
+impl std::fmt::Debug for Output {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Connect { link, member } => write!(f, "Connect {{ link: {link}, member: {member} }}"),
+            Self::Send { link, .. } => write!(f, "Send {{ link: {link}, bytes: .. }}"),
+            Self::Close { link } => write!(f, "Close {{ link: {link} }}"),
+        }
+    }
 }
 
 /// A server without sockets, whose connections carry either its usual protocol or [one gRPC call](gateway::grpc).

@@ -31,7 +31,8 @@ static bool drive(etcd *e, size_t at) {
     switch (output.kind) {
     case QUORATE_REVISION_CALL:
         CHECK_STATUS(quorate_revision_serve(e->store, output.path, TEXT(output.body), e->now, &http, &body), QUORATE_OK);
-        CHECK_INT(http, 200);
+        /* A tracker that reconnects reads its keys as of its revision, which may be gone. */
+        CHECK(http == 200 || strstr(body, "has been compacted") != NULL);
         CHECK_STATUS(quorate_revision_client_answer(client, output.id, TEXT(body), e->now), QUORATE_OK);
         break;
     case QUORATE_REVISION_WATCH:

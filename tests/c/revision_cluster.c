@@ -26,7 +26,7 @@ static quorate_revision_cluster_output serve(quorate_revision_cluster *cluster, 
     memset(&output, 0, sizeof output);
     while (quorate_revision_cluster_poll(cluster, &output) == QUORATE_OK && output.kind == QUORATE_REVISION_CLUSTER_SEND) {
         const char *body = NULL;
-        CHECK(output.header_count == 1 && strcmp(output.headers[0], "Grpc-Metadata-hasleader: true") == 0);
+        CHECK(output.header_count == 2 && strcmp(output.headers[1], "Grpc-Metadata-hasleader: true") == 0);
         if (output.member == 0) {
             OK(quorate_revision_cluster_failed(cluster, output.id, QUORATE_REVISION_HTTP_NOT_SENT, "refused", 0));
         } else if (strcmp(output.path, lost_path) == 0) {

@@ -3,6 +3,7 @@
 
 mod grpc;
 mod restore;
+mod safety;
 mod slow_link;
 
 use std::assert_matches;
@@ -184,6 +185,11 @@ impl Rig {
         std::iter::from_fn(|| self.http.client_mut().next_event(id, self.now).transpose()).collect()
     }
 
+    /// Returns the client's events since the last call, as lines for a log.
+    fn log(&mut self) -> Vec<String> {
+        log_of(&mut self.http)
+    }
+
     fn count(&self, path: &str) -> usize {
         self.sent.iter().filter(|request| request.path == path).count()
     }
@@ -197,6 +203,10 @@ impl Rig {
         self.store.put(&put).unwrap();
         self.settle();
     }
+}
+
+fn log_of(http: &mut HttpClient) -> Vec<String> {
+    std::iter::from_fn(|| http.client_mut().take_event().map(|event| event.to_string())).collect()
 }
 
 fn put() -> Request {
@@ -304,11 +314,16 @@ fn a_write_avoids_a_member_that_is_dead_frozen_or_cut_off() {
 
 #[test]
 fn without_a_quorum_calls_fail_with_each_cause_but_local_reads_work() {
-    let mut rig = Rig::new(|request| match (request.member, request.headers.is_empty()) {
-        (0, _) => Reaction::Fail(HttpFailure::NotSent),
-        (1, _) => Reaction::Ignore,
-        (_, true) => Reaction::Serve,
-        (_, false) => NO_LEADER,
+    let mut rig = Rig::new(|request| {
+        match (
+            request.member,
+            request.headers.iter().all(|it| !it.0.ends_with("hasleader")),
+        ) {
+            (0, _) => Reaction::Fail(HttpFailure::NotSent),
+            (1, _) => Reaction::Ignore,
+            (_, true) => Reaction::Serve,
+            (_, false) => NO_LEADER,
+        }
     });
     let (result, milliseconds) = rig.call(put());
     let causes = "a: broken; b: no response; c: etcdserver: no leader";
@@ -486,15 +501,15 @@ fn a_lease_that_is_granted_after_its_cancellation_is_revoked() {
 }
 
 #[test]
-fn a_write_at_the_quota_has_etcds_code_and_an_unknown_outcome() {
+fn a_write_at_the_quota_has_an_unknown_outcome_with_etcds_error() {
     const FULL: &str = r#"{"code":8,"message":"etcdserver: mvcc: database space exceeded"}"#;
     let error = Rig::new(once(PUT, Reaction::Respond(429, FULL)))
         .call(put())
         .0
         .unwrap_err();
-    assert!(
-        error.code() == "no_space" && error.to_string().ends_with("is unknown"),
-        "{error}"
+    assert_eq!(
+        (error.code(), error.server_cause()),
+        ("unknown_outcome", Some(revision::Error::NoSpace))
     );
     let mut rig = Rig::new(once("/v3/lease/grant", Reaction::Respond(429, FULL)));
     let id = rig.start(lock());
@@ -503,7 +518,9 @@ fn a_write_at_the_quota_has_etcds_code_and_an_unknown_outcome() {
 
 #[test]
 fn a_lock_waits_out_an_outage_that_is_longer_than_its_lease() {
-    let mut rig = Rig::new(|_| Reaction::Fail(HttpFailure::NotSent));
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    rig.call(put()).0.unwrap();
+    rig.react = Box::new(|_| Reaction::Fail(HttpFailure::NotSent));
     let id = rig.start(lock());
     rig.run(60_000);
     rig.react = Box::new(|_| Reaction::Serve);
@@ -633,7 +650,7 @@ fn one_endpoint_gets_new_connections_until_one_leads_to_a_healthy_member() {
         rig.react = Box::new(move |request| if request.generation < 5 { fault } else { Reaction::Serve });
         assert!(rig.call(get(false)).0.is_ok());
         rig.run(3_000);
-        assert!(rig.http.client().is_live(watch, rig.now));
+        assert!(rig.http.client_mut().is_live(watch, rig.now));
         assert!(
             rig.open
                 .values()
@@ -736,9 +753,9 @@ fn a_watch_is_not_live_without_a_quorum() {
         for (reaction, is_live) in [(Reaction::Serve, true), (fault, false), (Reaction::Serve, true)] {
             rig.react = Box::new(move |_| reaction);
             rig.run(5_000);
-            assert_eq!(rig.http.client().is_live(id, rig.now), is_live);
+            assert_eq!(rig.http.client_mut().is_live(id, rig.now), is_live);
         }
-        assert!(!rig.http.client().is_live(id, rig.now + 5_001));
+        assert!(!rig.http.client_mut().is_live(id, rig.now + 5_001));
     }
 }
 
@@ -846,10 +863,7 @@ fn a_json_watch_that_a_proxy_holds_back_is_logged() {
     let mut rig = balanced(|it| if it.is_watch { Reaction::Ignore } else { Reaction::Serve });
     rig.start(tracker());
     rig.run(20_000);
-    assert_matches!(
-        rig.http.client_mut().take_log(),
-        Some(revision::cluster::Log::Warning(line)) if line.contains("buffer")
-    );
+    assert!(rig.log().iter().any(|line| line.contains("buffer")));
 }
 
 #[test]
@@ -912,7 +926,7 @@ fn a_json_watch_that_meets_a_failed_member_leaves_the_others_open() {
         let watches = [(); 30].map(|()| rig.start(tracker()));
         rig.run(8_000);
         assert_eq!(rig.count("/v3/watch"), 44);
-        assert!(watches.iter().all(|id| rig.http.client().is_live(*id, rig.now)));
+        assert!(watches.iter().all(|id| rig.http.client_mut().is_live(*id, rig.now)));
     }
 }
 
@@ -931,7 +945,7 @@ fn a_slow_link_keeps_its_connections_and_watches() {
             assert!(rig.call(put()).0.is_ok());
         }
         assert_eq!(rig.count("/v3/watch"), 1, "{round_trip_ms}");
-        assert!(rig.http.client().is_live(watch, rig.now));
+        assert!(rig.http.client_mut().is_live(watch, rig.now));
         let checks = rig.count("/v3/kv/range");
         assert!(checks <= 12, "{checks} with {round_trip_ms}");
     }

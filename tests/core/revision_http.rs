@@ -157,3 +157,43 @@ fn a_proxy_refuses_a_transaction_whose_response_it_could_not_read() {
     gateway.received(client, request.as_bytes(), 0);
     assert!(sent(&mut gateway).contains("the limit of 40 levels"));
 }
+
+#[test]
+fn a_proxy_refuses_web_pages_and_other_host_names_unless_they_are_allowed() {
+    for (fields, is_admitted) in [
+        ("", true),
+        ("Host: 127.0.0.1:2379\r\n", true),
+        ("Host: [::1]:2379\r\n", true),
+        ("Host: LOCALHOST\r\n", true),
+        ("Host: proxy:2379\r\n", true),
+        (
+            "Host: named:80\r\nOrigin: https://app.example\r\nSec-Fetch-Site: cross-site\r\n",
+            true,
+        ),
+        ("Host: rebound.example\r\n", false),
+        ("Host: proxy\r\nOrigin: http://proxy\r\n", false),
+        ("Origin: null\r\n", false),
+        ("Origin: https://app.example.evil\r\n", false),
+        ("Sec-Fetch-Site: cross-site\r\n", false),
+    ] {
+        let proxy = Proxy::new(proxy::Config::new(1));
+        let mut gateway = Gateway::of_proxy_at(proxy, "http://proxy:2379", vec!["http://member".into()]);
+        gateway.allow("https://app.example/");
+        gateway.allow("named");
+        let link = gateway.accept();
+        let request = format!(
+            "POST /v3/kv/range HTTP/1.1\r\n{fields}Content-Length: {}\r\n\r\n{KEY}",
+            KEY.len()
+        );
+        gateway.received(link, request.as_bytes(), 0);
+        if is_admitted {
+            assert!(matches!(gateway.poll(), Some(Output::Connect { .. })), "{fields}");
+        } else {
+            let response = sent(&mut gateway);
+            assert!(
+                response.starts_with("HTTP/1.1 403 ") && !response.contains("Access-Control"),
+                "{response}"
+            );
+        }
+    }
+}

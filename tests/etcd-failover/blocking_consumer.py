@@ -26,7 +26,8 @@ def consume(etcd):
                 report("lost", lock.token)
         except RevisionError as error:
             # A waiter can lose its lease too: etcd may revoke live ones when a frozen leader wakes up.
-            if error.code != "session_expired":
+            # After a restore, tokens are stale until the revision has passed the earlier ones.
+            if error.code not in ("session_expired", "stale_token"):
                 raise
 
 

@@ -13,13 +13,14 @@ const text = (bytes) => new TextDecoder().decode(bytes);
 async function consume() {
   for (;;) {
     // A waiter can lose its lease too: etcd may revoke live ones when a frozen leader wakes up.
-    const lock = await etcd.lock("lock", { ttlS: Number(ttl) }).catch(ignoring("session_expired"));
+    // After a restore, tokens are stale until the revision has passed the earlier ones.
+    const lock = await etcd.lock("lock", { ttlS: Number(ttl) }).catch(ignoring("session_expired", "stale_token"));
     if (lock === true) continue;
     print("held", lock.token);
     // It does not ask `isHeld`, so only the fence stops it after a pause.
     while (await commitNextJob(lock).catch(ignoring("unreachable", "unknown_outcome"))) await sleep(20);
     print("lost", lock.token);
-    await lock.release();
+    await lock.release().catch(ignoring("session_expired"));
   }
 }
 

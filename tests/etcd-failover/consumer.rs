@@ -8,9 +8,6 @@ use quorate::revision::{
     TxnRequest,
 };
 use quorate_tokio::etcd::{Config, Error, Etcd, Lock};
-use quorate_tokio::rustls::pki_types::pem::PemObject;
-use quorate_tokio::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use quorate_tokio::rustls::{ClientConfig, RootCertStore};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
@@ -24,7 +21,7 @@ async fn main() -> Result<(), Failure> {
     };
     let mut config = Config::new(urls);
     (config.user, config.password) = (Some(user.clone()), Some(password.clone()));
-    let tls = Arc::new(tls(folder)?);
+    let tls = Arc::new(quorate_live::tls::load(folder)?);
     let etcd = match &**protocol {
         "json" => Etcd::with_protocol(config, Some(tls), quorate_tokio::etcd::Protocol::Json)?,
         _ => Etcd::with_tls(config, tls)?,
@@ -39,23 +36,12 @@ async fn main() -> Result<(), Failure> {
     Ok(())
 }
 
-fn tls(folder: &str) -> Result<ClientConfig, Failure> {
-    let certificate = |name| CertificateDer::from_pem_file(format!("{folder}/{name}.crt"));
-    let mut roots = RootCertStore::empty();
-    roots.add(certificate("ca")?)?;
-    let key = PrivateKeyDer::from_pem_file(format!("{folder}/client.key"))?;
-    #[allow(deprecated, reason = "ring is the provider that quorate-tokio enables")]
-    let provider = Arc::new(quorate_tokio::rustls::crypto::ring::default_provider());
-    let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
-    let config = config.with_root_certificates(roots);
-    Ok(config.with_client_auth_cert(vec![certificate("client")?], key)?)
-}
-
 async fn consume(etcd: &Etcd, ttl_s: i64) -> Result<(), Error> {
     loop {
         let lock = match etcd.lock("lock", ttl_s).await {
             // A waiter can lose its lease too: etcd may revoke live ones when a frozen leader wakes up.
-            Err(error) if error.code() == "session_expired" => continue,
+            // After a restore, tokens are stale until the revision has passed the earlier ones.
+            Err(error) if matches!(error.code(), "session_expired" | "stale_token") => continue,
             result => result?,
         };
         println!("held {}", lock.token);
@@ -67,7 +53,10 @@ async fn consume(etcd: &Etcd, ttl_s: i64) -> Result<(), Error> {
             sleep(Duration::from_millis(20)).await;
         }
         println!("lost {}", lock.token);
-        lock.release().await;
+        match lock.release().await {
+            Err(error) if error.code() == "session_expired" => {}
+            result => result?,
+        }
     }
 }
 

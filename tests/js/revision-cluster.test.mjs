@@ -5,8 +5,8 @@ import { Gateway } from "quorate/gateway";
 import { ArgumentError, ClusterClient, Store } from "quorate/revision";
 
 for (const [isBrowser, headers] of [
-  [false, { "Grpc-Metadata-hasleader": "true" }],
-  [true, {}],
+  [false, { Accept: "application/json", "Grpc-Metadata-hasleader": "true" }],
+  [true, { Accept: "application/json" }],
 ]) {
   test(`a write goes to the member that passes its check, ${isBrowser ? "from a page" : "with hasleader"}`, () => {
     const [client, store] = [new ClusterClient({ endpoints: ["dead", "alive"], isBrowser }), new Store()];

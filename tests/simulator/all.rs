@@ -15,6 +15,7 @@ mod extremes;
 #[path = "faults.rs"]
 mod faults;
 mod fuzz_corpus;
+mod guest_secrets;
 mod guest_storms;
 #[path = "guests.rs"]
 mod guests;

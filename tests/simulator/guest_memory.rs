@@ -37,9 +37,10 @@ fn capped(system: System) -> World {
     world.start_servers();
     let link = world.connect("1").unwrap();
     world.disconnect(link).unwrap();
-    world.write(link, &vec![0; MAX_RECORDED_BYTES]).unwrap();
+    let write = |length| Action::Guest(link, GuestAction::Write(vec![0; length]));
+    world.apply(write(MAX_RECORDED_BYTES)).unwrap();
     assert!(world.can_replay());
-    world.write(link, b"0").unwrap();
+    world.apply(write(1)).unwrap();
     assert!(!world.can_replay());
     world
 }

@@ -876,7 +876,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_NO_SESSION = -938,
     /**
-     * The fencing token is lower than one that was already admitted.
+     * The fencing token is lower than one that was already admitted, or than a revision that the client has seen.
      */
     QUORATE_ERR_STALE_TOKEN = -939,
     /**
@@ -931,6 +931,10 @@ typedef enum quorate_status {
      * Something other than etcd refused the request, such as an HTTP server that does not know its path.
      */
     QUORATE_ERR_INVALID_RESPONSE = -952,
+    /**
+     * A key below the name of a lock or an election has no lease, so it would block all waiters for ever.
+     */
+    QUORATE_ERR_KEY_WITHOUT_LEASE = -953,
     /**
      * The client's URL is invalid. The error message gives the reason, and never includes the password.
      */

@@ -80,6 +80,7 @@
  * The client of an etcd cluster, over the JSON gateway.
  *     quorate_revision_cluster_config_init - Writes the default settings, without endpoints, to `config`.
  *     quorate_revision_cluster_new - Creates a cluster client, and writes it to `cluster`.
+ *     quorate_revision_cluster_login - Changes the NUL-terminated password for all later logins.
  *     quorate_revision_cluster_call - Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of
  *         JSON at `body`.
  *     quorate_revision_cluster_start - Runs a copy of `recipe` until quorate_revision_cluster_cancel, and writes its
@@ -109,6 +110,8 @@
  *         and writes it to `gateway`.
  *     quorate_revision_gateway_of_proxy_at - Creates a gateway that forwards requests to the `members` NUL-terminated
  *         URLs at `member_urls`, and writes it to `gateway`.
+ *     quorate_revision_gateway_allow - Lets later connections to a proxy come from the NUL-terminated origin `name`,
+ *         such as "https://app.example", or name that host, such as "etcd-proxy".
  *     quorate_revision_gateway_accept - Call this when a client connects.
  *     quorate_revision_gateway_connected - Call this when a connection to a member is established.
  *     quorate_revision_gateway_received - Handles bytes read from a connection, split at any point.
@@ -781,8 +784,9 @@ typedef struct quorate_revision_cluster_config {
      */
     uint64_t seed;
     /**
-     * The maximum number of requests in flight to one member. Further ones wait. Keep-alives, logins, health checks
-     * and watches are not counted. Default 64.
+     * The maximum number of requests in flight to one member. Further ones wait. More than 64 are sent only while
+     * responses are prompt, and at most 128 without gRPC. Keep-alives, logins, health checks and watches are not
+     * counted. Default 1,024.
      */
     uint32_t max_in_flight;
 } quorate_revision_cluster_config;
@@ -798,7 +802,7 @@ typedef struct quorate_revision_cluster_output {
     enum quorate_revision_cluster_output_kind kind;
     /**
      * For a completed call, QUORATE_OK or the error. A write that failed was not applied, unless this is
-     * QUORATE_ERR_UNKNOWN_OUTCOME or QUORATE_ERR_NO_SPACE.
+     * QUORATE_ERR_UNKNOWN_OUTCOME. For a cancelled recipe, an error means that it had lost its lease, lock or leadership.
      */
     enum quorate_status status;
     /**
@@ -1345,6 +1349,17 @@ enum quorate_status quorate_revision_cluster_new(const struct quorate_revision_c
                                                  size_t cap);
 
 /**
+ * Changes the NUL-terminated password for all later logins. If `user` is NULL, the user stays the same, and the present
+ * auth token serves until etcd refuses it. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_INVALID_ARGUMENT for a password without a user.
+ */
+enum quorate_status quorate_revision_cluster_login(struct quorate_revision_cluster *cluster,
+                                                   const char *user,
+                                                   const char *password,
+                                                   uint64_t now);
+
+/**
  * Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of JSON at `body`. Writes its ID to `id`,
  * unless that is NULL. QUORATE_REVISION_CLUSTER_DONE follows within the timeout.
  *
@@ -1506,6 +1521,13 @@ enum quorate_status quorate_revision_gateway_of_proxy_at(const char *url,
                                                          uint64_t timeout_ms,
                                                          uint64_t cache_ms,
                                                          struct quorate_revision_gateway **gateway);
+
+/**
+ * Lets later connections to a proxy come from the NUL-terminated origin `name`, such as "https://app.example", or name
+ * that host, such as "etcd-proxy". Otherwise a proxy refuses web pages, and any host name but localhost and its own.
+ */
+enum quorate_status quorate_revision_gateway_allow(struct quorate_revision_gateway *gateway,
+                                                   const char *name);
 
 /**
  * Call this when a client connects. Writes the ID of the connection to `link`.

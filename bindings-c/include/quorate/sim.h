@@ -303,7 +303,8 @@ enum quorate_status quorate_sim_world_connect(struct quorate_sim_world *world, c
 
 /**
  * Writes a guest's bytes to a connection. They may be split at any point. Writes to a closed connection are ignored.
- * Servers and sentinels expect RESP, and etcd members expect HTTP.
+ * The world gets a stand-in for each password in them, so that its script has none. Servers and sentinels expect
+ * RESP, and etcd members expect HTTP.
  *
  * Returns QUORATE_ERR_INVALID_SCRIPT if the connection was never opened.
  */

@@ -96,7 +96,7 @@ pub struct quorate_revision_cluster_output {
     /// The kind of output, which determines the fields that are set.
     pub kind: quorate_revision_cluster_output_kind,
     /// For a completed call, QUORATE_OK or the error. A write that failed was not applied, unless this is
-    /// QUORATE_ERR_UNKNOWN_OUTCOME or QUORATE_ERR_NO_SPACE.
+    /// QUORATE_ERR_UNKNOWN_OUTCOME. For a cancelled recipe, an error means that it had lost its lease, lock or leadership.
     pub status: quorate_status,
     /// The ID of the HTTP exchange, the call or the recipe.
     pub id: u64,
@@ -174,6 +174,24 @@ pub unsafe extern "C" fn quorate_revision_cluster_new(
             (config.seed, config.max_in_flight) = (given.seed, given.max_in_flight);
             Ok(ClusterClient::new(config).map(HttpClient::new))
         })
+    })
+}
+
+/// Changes the NUL-terminated password for all later logins. If `user` is NULL, the user stays the same, and the present
+/// auth token serves until etcd refuses it. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_INVALID_ARGUMENT for a password without a user.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_cluster_login(
+    cluster: *mut quorate_revision_cluster,
+    user: *const c_char,
+    password: *const c_char,
+    now: u64,
+) -> quorate_status {
+    // SAFETY: the header requires that `cluster` is NULL or a live handle, and `user` and `password` are NULL or C strings.
+    boundary::status(|| unsafe {
+        let (user, password) = (read_optional(user)?, read(password)?);
+        machine::try_update(cluster, |http| http.client_mut().login(user, password, now))
     })
 }
 

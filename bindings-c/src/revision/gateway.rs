@@ -95,6 +95,20 @@ fn proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Proxy {
     Proxy::new(config)
 }
 
+/// Lets later connections to a proxy come from the NUL-terminated origin `name`, such as "https://app.example", or name
+/// that host, such as "etcd-proxy". Otherwise a proxy refuses web pages, and any host name but localhost and its own.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_gateway_allow(
+    gateway: *mut quorate_revision_gateway,
+    name: *const c_char,
+) -> quorate_status {
+    // SAFETY: the header requires that `gateway` is NULL or a live handle, and `name` is NULL or a C string.
+    boundary::status(|| unsafe {
+        let name = read(name)?;
+        update(gateway, |gateway| gateway.allow(name))
+    })
+}
+
 /// Call this when a client connects. Writes the ID of the connection to `link`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_accept(

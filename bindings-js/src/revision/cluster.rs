@@ -1,7 +1,7 @@
 //! The client of an etcd cluster, over the JSON gateway or gRPC.
 #![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
-use quorate::revision::cluster::{ClusterClient, Config, Error, Log, Outcome, Output, Protocol};
+use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output, Protocol};
 use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
 use quorate::revision::{Namespace, PutRequest, Request, Response};
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ use crate::marshal::Arguments;
 #[wasm_bindgen]
 pub struct RawCluster {
     http: HttpClient,
-    drains_log: bool,
+    drains_events: bool,
 }
 
 /// The settings, in the order in which the wrapper encodes them.
@@ -52,11 +52,19 @@ enum JsOutput {
     Responded(u64, Response),
     RespondedRaw(u64, String),
     Stopped(u64),
-    Failed(u64, &'static str, String, Option<u32>),
+    Failed(u64, &'static str, String, String),
     Ready(u64),
     Closed,
     Write(u64, Body),
-    Log(String),
+    Event(
+        &'static str,
+        &'static str,
+        String,
+        Option<String>,
+        Option<String>,
+        Option<i64>,
+        Option<String>,
+    ),
 }
 
 /// Bytes that are encoded in one piece, and not as a list.
@@ -89,8 +97,30 @@ pub fn cluster_of(len: usize) -> Option<RawCluster> {
     };
     Some(RawCluster {
         http,
-        drains_log: false,
+        drains_events: false,
     })
+}
+
+/// The inbox holds the URLs, the TLS name, and whether there are TLS settings. Writes the URL, the host, the port, the
+/// prefix, the TLS name and the name for the handshake of each to the outbox.
+#[wasm_bindgen]
+pub fn parse_endpoints(len: usize) -> Option<bool> {
+    let (urls, tls_name, has_tls_settings): (Vec<String>, _, _) = read_encoded(len)?;
+    let mut config = Config::new(urls);
+    config.tls_name = tls_name;
+    let endpoints = or_report(config.parse_endpoints(has_tls_settings))?;
+    let parts = endpoints.iter().map(|it| {
+        (
+            it.to_string(),
+            &it.host,
+            it.port,
+            &it.prefix,
+            &it.tls_name,
+            it.server_name(),
+        )
+    });
+    write_encoded(&Vec::from_iter(parts));
+    Some(true)
 }
 
 /// Times and IDs are exact up to 2^53.
@@ -166,8 +196,8 @@ impl RawCluster {
         self.http.client().is_held(id as u64, now as u64)
     }
 
-    pub fn is_live(&self, id: f64, now: f64) -> bool {
-        self.http.client().is_live(id as u64, now as u64)
+    pub fn is_live(&mut self, id: f64, now: f64) -> bool {
+        self.http.client_mut().is_live(id as u64, now as u64)
     }
 
     pub fn limit_wait(&mut self, id: f64, wait_ms: f64) -> bool {
@@ -213,9 +243,37 @@ impl RawCluster {
         self.http.failed(stream as u64, failure, cause, now as u64);
     }
 
-    /// Adds the lines of the log to the outputs, for `quorate/etcd`.
-    pub fn drain_log(&mut self) {
-        self.drains_log = true;
+    /// Adds the events to the outputs, for `quorate/etcd`.
+    pub fn drain_events(&mut self) {
+        self.drains_events = true;
+    }
+
+    /// An empty `user` stays the same.
+    pub fn login(&mut self, user: &str, password: &str, now: f64) -> bool {
+        let user = Some(user).filter(|user| !user.is_empty());
+        or_report(self.http.client_mut().login(user, password, now as u64)).is_some()
+    }
+
+    pub fn generate_id(&mut self, id: f64, unix_ms: f64, now: f64) -> Option<u64> {
+        let result = self
+            .http
+            .client_mut()
+            .generate_id(id as u64, unix_ms as u64, now as u64);
+        super::ids::or_report(or_report(result)?)
+    }
+
+    /// Writes the name to the outbox, if there is one.
+    pub fn start_span(&mut self, id: f64) {
+        write_encoded(&self.http.client_mut().start_span(id as u64));
+    }
+
+    pub fn end_span(&mut self, id: f64) -> Option<u32> {
+        self.http.client_mut().end_span(id as u64)
+    }
+
+    /// Writes the names and the values to the outbox.
+    pub fn stats(&self) {
+        write_encoded(&Vec::from_iter(self.http.client().stats().fields()));
     }
 
     pub fn tick(&mut self, now: f64) {
@@ -234,9 +292,23 @@ impl RawCluster {
     /// Writes all outputs to the outbox. Returns whether there are any.
     pub fn drain(&mut self) -> bool {
         let mut outputs: Vec<JsOutput> = std::iter::from_fn(|| self.http.poll()).filter_map(convert).collect();
-        if self.drains_log {
-            let log = self.http.client_mut().take_log();
-            outputs.extend(log.map(|(Log::Info(line) | Log::Warning(line))| JsOutput::Log(line)));
+        if self.drains_events {
+            let events = std::iter::from_fn(|| self.http.client_mut().take_event());
+            outputs.splice(
+                ..0,
+                events.map(|event| {
+                    let (kind, level, message) = (event.kind.as_str(), event.level.as_str(), event.to_string());
+                    JsOutput::Event(
+                        kind,
+                        level,
+                        message,
+                        event.endpoint,
+                        event.name,
+                        event.lease,
+                        event.cause,
+                    )
+                }),
+            );
         }
         if !outputs.is_empty() {
             write_encoded(&outputs);
@@ -268,7 +340,7 @@ fn convert(output: Output<HttpRequest>) -> Option<JsOutput> {
             Ok(Outcome::Response(response)) => JsOutput::Responded(id, response),
             Ok(Outcome::Raw(body)) => JsOutput::RespondedRaw(id, body),
             Ok(_) => JsOutput::Stopped(id),
-            Err(error) => JsOutput::Failed(id, error.code(), error.to_string(), error.grpc_code()),
+            Err(error) => JsOutput::Failed(id, error.code(), error.to_string(), details(&error)),
         },
         Output::Ready { id } => JsOutput::Ready(id),
         Output::Closed => JsOutput::Closed,
@@ -281,12 +353,25 @@ fn or_report<T>(result: Result<T, Error>) -> Option<T> {
         error::report(Report {
             code: error.code(),
             message: error.to_string(),
-            details: error
-                .grpc_code()
-                .map(|code| format!("{{\"grpcCode\":{code}}}"))
-                .unwrap_or_default(),
+            details: details(&error),
             ..Report::default()
         });
     };
     result.map_err(report).ok()
+}
+
+/// Returns the further properties of an error, as JSON. etcd's own texts need no escapes.
+fn details(error: &Error) -> String {
+    let cause = |cause: quorate::revision::Error| {
+        let (code, grpc_code) = (cause.code(), cause.grpc_code());
+        format!(r#""cause":{{"code":"{code}","message":"{cause}","grpcCode":{grpc_code}}}"#)
+    };
+    let fields = [
+        error.grpc_code().map(|code| format!(r#""grpcCode":{code}"#)),
+        error
+            .compact_revision()
+            .map(|revision| format!(r#""compactRevision":{revision}"#)),
+        error.server_cause().map(cause),
+    ];
+    format!("{{{}}}", Vec::from_iter(fields.into_iter().flatten()).join(","))
 }

@@ -14,7 +14,7 @@ import type { Listeners } from "./listeners.js";
 import type { Client, DriverOutput } from "./machine.js";
 import type { Messages } from "./messages.js";
 import { Receiver } from "./receiver.js";
-import { CLOSED_GAUGES, type ClientStats, type EventLevel } from "./reports.js";
+import { CLOSED_GAUGES, type ClientStats } from "./reports.js";
 import { RequestTable } from "./request-table.js";
 import { Stalls } from "./stalls.js";
 import { Subscribers } from "./subscribers.js";
@@ -51,7 +51,6 @@ export class Driver {
   readonly #onClosed: ((stats: ClientStats | undefined) => void)[] = [];
   #state: "open" | "draining" | "closed" = "open";
   #finalStats: ClientStats | undefined;
-  #eventLevel: EventLevel | undefined;
   #isDue = false;
   /** Whether the last turn answered several callers, who will probably all ask again. */
   #expectsSeveral = false;
@@ -74,6 +73,8 @@ export class Driver {
     credentials: CredentialProvider | undefined,
   ) {
     this.#client = client;
+    // The client's status follows the events of every level.
+    client.setEventLevel("debug");
     this.listeners = listeners;
     this.#receiver = new Receiver(client, (request, reply) => this.#take(request)?.answered(reply, request));
     const settings = client.settings();
@@ -312,16 +313,10 @@ export class Driver {
 
   // ---- inputs and outputs
 
-  /** Submits the deferred commands, updates the client's event level, and returns the time. */
+  /** Submits the deferred commands, and returns the time. */
   #beforeInput(): number {
     this.#submitDeferred();
-    this.#followListeners();
     return this.#timer.now();
-  }
-
-  #followListeners(): void {
-    const { level } = this.listeners;
-    if (level !== this.#eventLevel) this.#client.setEventLevel((this.#eventLevel = level));
   }
 
   /** At the end of the turn, so that what others ask goes along. */
@@ -359,7 +354,6 @@ export class Driver {
     if (this.#state === "closed") return;
     this.#stalls.polled(now);
     try {
-      this.#followListeners();
       input(this.#client, now);
     } catch (cause) {
       // The client may have given up the connection meanwhile.

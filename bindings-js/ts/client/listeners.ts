@@ -14,7 +14,6 @@ export type ClientListener = (event: ClientEvent) => unknown;
 export class Listeners {
   readonly #client: () => object;
   readonly #levels = new Map<ClientListener, EventLevel>();
-  #lowest: EventLevel | undefined;
 
   /** `client` returns what is published with each event. */
   constructor(client: () => object) {
@@ -25,18 +24,11 @@ export class Listeners {
     checkFunction(listener, "listener");
     checkWord(level, LEVELS, "level");
     this.#levels.set(listener, level);
-    this.#findLowest();
   }
 
   remove(listener: ClientListener): void {
     checkFunction(listener, "listener");
     this.#levels.delete(listener);
-    this.#findLowest();
-  }
-
-  /** The lowest level that has a listener. A channel does not announce new subscribers, so read this before each input. */
-  get level(): EventLevel | undefined {
-    return diagnostics.hasSubscribers ? "debug" : this.#lowest;
   }
 
   /** Delivers an event in a microtask, so that a listener can call the client. */
@@ -50,11 +42,6 @@ export class Listeners {
         new Promise((resolve) => resolve(listener(event))).catch((cause: unknown) => warn("an event listener", cause));
       }
     });
-  }
-
-  #findLowest(): void {
-    const levels = [...this.#levels.values()];
-    this.#lowest = LEVELS.find((level) => levels.includes(level));
   }
 }
 

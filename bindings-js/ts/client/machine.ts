@@ -12,6 +12,7 @@ import { type Checked, checkedCommand, checkedCommands, putCommand, putCommands 
 import { checkCredential, checkOptions } from "./options.js";
 import { type ClientEvent, type ClientStats, type EventLevel, LEVELS, type Settings, readRecord } from "./reports.js";
 import { Handle, ask, call, made, memory, raw, refusal, toInbox } from "./wasm.js";
+import { withoutSecrets } from "../secrets.js";
 
 /** {@core client::Output::Connect} */
 export interface Connect {
@@ -202,7 +203,7 @@ export class Client {
 
   /** Returns all pending outputs in order. */
   drainAll(): ClientOutput[] {
-    return this.drainForDriver(undefined) as ClientOutput[];
+    return withoutSecrets(this.drainForDriver(undefined) as ClientOutput[]);
   }
 
   /** @internal Returns the outputs for the Node driver. Without `flattensMap`, they are those of {@link drainAll}. */

@@ -7,7 +7,8 @@ import { Driver } from "./driver.js";
 import type { Listeners } from "./listeners.js";
 import { Client } from "./machine.js";
 import { checkOptions } from "./options.js";
-import { Telemetry, type TelemetryOptions } from "./telemetry.js";
+import { Telemetry } from "./telemetry.js";
+import type { TelemetryOptions } from "../telemetry.js";
 import { checkTls } from "./tls.js";
 
 /** The settings of `connect` that a URL cannot express. */

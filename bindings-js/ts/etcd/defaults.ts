@@ -3,3 +3,5 @@ export const DEFAULT_PORT = 2379;
 export const DEFAULT_TTL_S = 60;
 export const TCP_KEEPALIVE_MS = 15_000;
 export const IDLE_MS = 25_000;
+export const SYSTEM = "etcd";
+export const STATS_PREFIX = "quorate.etcd.";

@@ -2,6 +2,8 @@
 import type { DriverOutput } from "../revision/cluster.js";
 import type { Client, ClientOutput, ClusterClient, ClusterOutput, Data, RevisionError } from "../revision/index.js";
 import type { Exchange, Failure, Listener, NodeTimer, Transport } from "./http.js";
+import { Listeners } from "./listeners.js";
+import type { Spans } from "./spans.js";
 
 type Done = Extract<ClusterOutput, { kind: "done" }>;
 type EventOf<Kind> = Extract<ClientOutput, { kind: Kind }>;
@@ -14,11 +16,13 @@ const MIN_SUSPENSION_MS = 1_000;
 /** @internal Carries out the machine's outputs, and settles the promises that wait for them. */
 export class Driver implements Listener {
   readonly machine: ClusterClient;
+  readonly listeners = new Listeners();
+  readonly closed: Promise<void>;
+  spans: Spans | undefined;
   readonly #transport: Transport;
   readonly #exchanges = new Map<number, Exchange>();
   readonly #pending = new Map<number, (done: Done) => void>();
   readonly #waiters = new Map<number, Set<() => void>>();
-  readonly #closed: Promise<void>;
   #onClosed: () => void = () => {};
   #timer: { readonly at: number; readonly handle: NodeTimer } | undefined;
   #wallClockLead = Date.now() - performance.now();
@@ -27,8 +31,8 @@ export class Driver implements Listener {
   constructor(machine: ClusterClient, transport: Transport) {
     this.machine = machine;
     this.#transport = transport;
-    machine.drainLog();
-    this.#closed = new Promise((resolve) => (this.#onClosed = resolve));
+    machine.drainEvents();
+    this.closed = new Promise((resolve) => (this.#onClosed = resolve));
   }
 
   /** Returns the time in milliseconds. Leases run out while this machine is suspended, but only the wall clock shows that. */
@@ -40,10 +44,15 @@ export class Driver implements Listener {
     return Math.trunc(monotonic + this.#suspendedMs);
   }
 
-  /** Starts an operation with `start`, which returns its ID, and returns its result. */
-  async result(start: (now: number) => number, signal?: AbortSignal): Promise<Done["response"]> {
+  /** Starts a call with `start`, which returns its ID, and returns its result. */
+  call(start: (now: number) => number, signal?: AbortSignal): Promise<Done["response"]> {
     signal?.throwIfAborted();
     const id = start(this.now());
+    return this.spans?.record(id, () => this.result(id, signal)) ?? this.result(id, signal);
+  }
+
+  /** Returns the result of an operation that was just started or cancelled. */
+  async result(id: number, signal?: AbortSignal): Promise<Done["response"]> {
     const cancel = (): void => this.cancel(id);
     signal?.addEventListener("abort", cancel);
     const { response, error } = await new Promise<Done>((resolve) => {
@@ -81,7 +90,7 @@ export class Driver implements Listener {
   close(): Promise<void> {
     this.machine.close(this.now());
     this.flush();
-    return this.#closed;
+    return this.closed;
   }
 
   received(stream: number, status: number, piece: Uint8Array): void {
@@ -109,7 +118,7 @@ export class Driver implements Listener {
 
   /** Carries out all outputs, and sets the timer. Call this after every input. */
   flush(): void {
-    for (const output of this.machine.drain() as DriverOutput[]) {
+    for (const output of this.machine.drainForDriver() as DriverOutput[]) {
       switch (output.kind) {
         case "send":
           this.#exchanges.set(output.stream, this.#transport.send(output, this));
@@ -117,8 +126,8 @@ export class Driver implements Listener {
         case "write":
           this.#exchanges.get(output.stream)?.write?.(output.messages);
           break;
-        case "log":
-          this.#transport.log?.(`etcd ${output.line}`);
+        case "event":
+          void this.listeners.emit(output.event);
           break;
         case "abort":
           take(this.#exchanges, output.stream)?.abort();
@@ -158,7 +167,7 @@ export class Driver implements Listener {
 export class Running<Recipe extends Client> {
   readonly #driver: Driver;
   readonly #id: number;
-  #stopped: Promise<void> | undefined;
+  #stopped: Promise<RevisionError | undefined> | undefined;
   #turn: Promise<unknown> = Promise.resolve();
 
   /** Starts a recipe, and frees the original. */
@@ -203,6 +212,20 @@ export class Running<Recipe extends Client> {
     }
   }
 
+  /** Like {@link next}, within a span. */
+  acquire<Kind extends ClientOutput["kind"]>(kinds: readonly Kind[], signal?: AbortSignal): Promise<EventOf<Kind>> {
+    return this.#driver.spans?.record(this.#id, () => this.next(kinds, signal)) ?? this.next(kinds, signal);
+  }
+
+  /** Returns a worker's next ID. An error with `waitMs` means that the caller must wait and retry. */
+  generateId(): bigint {
+    try {
+      return this.#driver.machine.generateId(this.#id, Date.now(), this.#driver.now());
+    } finally {
+      this.#driver.flush();
+    }
+  }
+
   /** Returns the reason once the recipe no longer runs. */
   async ended(): Promise<RevisionError> {
     for (;;) {
@@ -229,19 +252,20 @@ export class Running<Recipe extends Client> {
     return result;
   }
 
-  /** Cancels the recipe, and waits until its lease is revoked or the timeout has passed. */
-  stop(): Promise<void> {
+  /** Cancels the recipe, and waits until its lease is revoked or the timeout has passed. Returns the error by which it had lost what it held. */
+  stop(): Promise<RevisionError | undefined> {
     this.#stopped ??= this.#cancel();
     return this.#stopped;
   }
 
-  async #cancel(): Promise<void> {
-    const { machine } = this.#driver;
-    if (machine.error(this.#id)?.code === "closed") return;
-    await this.#driver.result((now) => {
-      machine.cancel(this.#id, now);
-      return this.#id;
-    });
+  async #cancel(): Promise<RevisionError | undefined> {
+    const error = this.#driver.machine.error(this.#id);
+    if (error?.code === "closed") return error;
+    this.#driver.machine.cancel(this.#id, this.#driver.now());
+    return this.#driver.result(this.#id).then(
+      () => undefined,
+      (loss: RevisionError) => loss,
+    );
   }
 }
 

@@ -2,22 +2,25 @@
 import type * as Http2 from "node:http2";
 import type { HttpRequest } from "../revision/index.js";
 import { IDLE_MS, TCP_KEEPALIVE_MS } from "./defaults.js";
-import { type Exchange, type Listener, type NodeTimer, failureOf, prefixOf } from "./http.js";
+import type { Endpoint } from "./endpoints.js";
+import { type Exchange, type Listener, type NodeTimer, failureOf } from "./http.js";
 import type { Pool } from "./pools.js";
 
 /** The streams that a server should allow at least (RFC 9113, section 6.5.2). */
 const USUAL_STREAMS = 100;
 /** The receive window. The default of 64 KiB would take a round trip for each part of a large response. */
 const WINDOW = 4 << 20;
+/** The type of the frame that starts a call (RFC 9113, section 6.2). */
+const HEADERS_FRAME = 1;
 
 /** @internal Returns a pool that has one connection, and more if the server limits the streams of each. */
-export function grpcPool(http2: typeof Http2, url: URL, options: object): Pool {
+export function grpcPool(http2: typeof Http2, endpoint: Endpoint, options: object): Pool {
   let connections: Connection[] = [];
   return {
     send(request, listener) {
       let connection = connections.find(({ hasRoom }) => hasRoom);
       if (!connection) {
-        connection = new Connection(http2, url, options, connections[0]?.capacity ?? USUAL_STREAMS);
+        connection = new Connection(http2, endpoint, options, connections[0]?.capacity ?? USUAL_STREAMS);
         connections = [...connections.filter(({ isUsable }) => isUsable), connection];
       }
       return connection.send(request, listener);
@@ -41,12 +44,12 @@ class Connection {
   #error: Error | undefined;
   readonly #idleTimer: NodeTimer;
 
-  constructor(http2: typeof Http2, url: URL, options: object, capacity: number) {
+  constructor(http2: typeof Http2, endpoint: Endpoint, options: object, capacity: number) {
     this.capacity = capacity;
     this.#http2 = http2;
-    this.#prefix = prefixOf(url);
+    this.#prefix = endpoint.prefix;
     // The limit on memory is in MB. The core limits each response.
-    const session = http2.connect(url.origin, {
+    const session = http2.connect(endpoint.url, {
       ...options,
       maxSessionMemory: 2 ** 31,
       settings: { enablePush: false, initialWindowSize: WINDOW },
@@ -91,13 +94,16 @@ class Connection {
     });
     call.on("trailers", (fields) => (trailers = fields));
     call.on("error", (cause) => (error = cause));
+    // Node refuses a call by itself if the server's GOAWAY arrives before the call's headers have left.
+    let isUnsent = false;
+    call.on("frameError", (type) => (isUnsent ||= type === HEADERS_FRAME));
     call.on("close", () => {
       this.#count(-1);
       const { "grpc-status": status, "grpc-message": text = "" } = trailers ?? head ?? {};
       const cause = error ?? this.#error;
       if (status !== undefined) listener.trailers(stream, String(status), String(text));
       else if (head && !cause) listener.ended(stream, Number(head[":status"]));
-      else if ((call.id ?? 0) > this.#lastStreamId)
+      else if (isUnsent || (call.id ?? 0) > this.#lastStreamId)
         listener.failed(stream, { name: "GOAWAY", wasConnected: true, cause: "the server is closing the connection" });
       else listener.failed(stream, failureOf(cause ?? new Error("the connection was closed")));
     });

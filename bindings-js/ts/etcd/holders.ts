@@ -33,9 +33,15 @@ export abstract class Holder {
     return this.#running.isHeld;
   }
 
-  /** Revokes its lease. If no member can be reached within the timeout, the lease is left to expire. */
-  release(): Promise<void> {
-    return this.#running.stop();
+  /**
+   * Revokes its lease. If no member can be reached within the timeout, the lease is left to expire.
+   *
+   * It is rejected if this was lost before, with a code such as `session_expired` or `closed`. Work that relied on it may then have overlapped with
+   * another holder's. A worker reports only `closed`, because its IDs stay unique.
+   */
+  async release(): Promise<void> {
+    const loss = await this.#running.stop();
+    if (loss) throw loss;
   }
 
   /** Calls {@link release}, for `await using`. */
@@ -100,24 +106,29 @@ export class Leader extends Lock {
   }
 }
 
-/** A generator of Snowflake IDs whose worker number is leased from etcd, from `Etcd.worker`. */
+/** A generator of Snowflake IDs, from `Etcd.worker`. It leases its worker number, and claims one again if it loses that. */
 export class IdWorker extends Holder {
-  /** The worker number. */
-  readonly number: number;
   readonly #running: Running<Worker>;
 
   /** @internal */
-  constructor(running: Running<Worker>, number: number) {
+  constructor(running: Running<Worker>) {
     super(running);
-    this.number = number;
     this.#running = running;
   }
 
-  /** Returns the next ID, and waits first if its timestamp is not due. It is rejected with a `RevisionError` if the number is lost. */
+  /** The worker number, or `undefined` while it has none. */
+  get number(): number | undefined {
+    return this.isHeld ? (this.#running.update((worker) => worker.number) ?? undefined) : undefined;
+  }
+
+  /**
+   * Returns the next ID. It waits first if its timestamp is not due, or for a lost number. It is rejected with the code `unreachable` while it has
+   * had no number for longer than the client's timeout.
+   */
   async nextId(): Promise<bigint> {
     for (;;) {
       try {
-        return this.#running.update((worker, now) => worker.nextId(Date.now(), now));
+        return this.#running.generateId();
       } catch (error) {
         if (!(error instanceof RevisionError) || error.waitMs === undefined) throw error;
         await new Promise((resolve) => setTimeout(resolve, error.waitMs));

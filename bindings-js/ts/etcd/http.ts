@@ -5,6 +5,7 @@ import type * as Tls from "node:tls";
 import { ArgumentError } from "../error.js";
 import type { HttpRequest } from "../revision/index.js";
 import { IDLE_MS, TCP_KEEPALIVE_MS } from "./defaults.js";
+import type { Endpoint } from "./endpoints.js";
 import type { Pool } from "./pools.js";
 
 /** The TLS settings of an etcd client in Node. Certificates and keys are in PEM format. */
@@ -17,7 +18,7 @@ export interface TlsOptions {
   readonly key?: string | Uint8Array;
   /** The passphrase of `key`. */
   readonly passphrase?: string;
-  /** The name that the members' certificates must have. Default: the host of each URL. */
+  /** The host name or IP address that the members' certificates must have. Default: the host of each URL. */
   readonly servername?: string;
 }
 
@@ -46,7 +47,6 @@ export interface Exchange {
 export interface Transport {
   /** Starts an exchange. It calls the listener only later. */
   send(request: HttpRequest, listener: Listener): Exchange;
-  log?(line: string): void;
   close(): void;
 }
 
@@ -66,10 +66,9 @@ export function nodeModules(): ((name: string) => unknown) | undefined {
 }
 
 /** @internal */
-export function jsonPool(module: typeof Https, url: URL, options: object): Pool {
+export function jsonPool(module: typeof Https, { host, port, prefix }: Endpoint, options: object): Pool {
   const agent = new module.Agent({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE_MS, timeout: IDLE_MS, ...options });
-  const target = { hostname: url.hostname.replace(/^\[|\]$/gu, ""), port: url.port, method: "POST", agent };
-  const prefix = prefixOf(url);
+  const target = { hostname: host, port, method: "POST", agent };
   return {
     send({ stream, isWatch, path, headers, body }, listener) {
       const fail = (error: unknown): void => listener.failed(stream, failureOf(error));
@@ -91,6 +90,13 @@ export function jsonPool(module: typeof Https, url: URL, options: object): Pool 
   };
 }
 
+/** @internal Returns the options of a member's TLS sockets. Node checks the name of the handshake by default, which cannot be an IP address. */
+export function tlsOptions({ tlsName, serverName }: Endpoint, tls: TlsOptions | undefined, module: typeof Tls): object {
+  const checkServerIdentity: typeof Tls.checkServerIdentity = (_, certificate) =>
+    module.checkServerIdentity(tlsName!, certificate);
+  return { ...tls, servername: serverName ?? "", checkServerIdentity };
+}
+
 /** @internal Parses the certificate and the key now. Otherwise every request would throw. */
 export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
   try {
@@ -103,14 +109,13 @@ export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
 }
 
 /** @internal */
-export function fetchTransport(urls: readonly URL[], customFetch: typeof fetch | undefined): Transport {
+export function fetchTransport(endpoints: readonly Endpoint[], customFetch: typeof fetch | undefined): Transport {
   async function perform(
     { stream, member, path, headers, body }: HttpRequest,
     listener: Listener,
     signal: AbortSignal,
   ): Promise<void> {
-    const url = urls[member]!;
-    const response = await (customFetch ?? fetch)(url.origin + prefixOf(url) + path, {
+    const response = await (customFetch ?? fetch)(endpoints[member]!.url + path, {
       method: "POST",
       headers,
       body,
@@ -132,11 +137,6 @@ export function fetchTransport(urls: readonly URL[], customFetch: typeof fetch |
     },
     close() {},
   };
-}
-
-/** @internal */
-export function prefixOf(url: URL): string {
-  return url.pathname.replace(/\/$/u, "");
 }
 
 interface SystemError {

@@ -23,7 +23,7 @@ export class Transaction {
       try {
         const result = await apply(transaction);
         await running.inTurn(async () => transaction.#update((stm) => stm.commit()));
-        if ((await running.next(["committed", "conflict"])).kind === "committed") return result;
+        if ((await running.acquire(["committed", "conflict"])).kind === "committed") return result;
         transaction.#hasConflict = true;
       } catch (error) {
         if (!transaction.#hasConflict) throw error;

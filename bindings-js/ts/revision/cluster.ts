@@ -1,15 +1,18 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The client of an etcd cluster, without the connections. */
+import type { Refusal } from "../call.js";
 import { checkText, checkWord } from "../check.js";
 import { ArgumentError } from "../error.js";
 import { checkCount, checkData } from "../instance.js";
 import { ask, call, left, made, packedArguments, put } from "./call.js";
 import { Client, clientOf } from "./client.js";
-import { type Codec, type Reader, count, flag, list, octets, optional, struct, text } from "./codec.js";
-import { RevisionError } from "./error.js";
+import { type Codec, type Reader, count, flag, int, list, octets, optional, struct, text } from "./codec.js";
+import { RevisionError, revisionError } from "./error.js";
 import { type ClientOutput, clientOutputs } from "./output.js";
+import type { EtcdEvent, EtcdStats } from "./reports.js";
 import * as types from "./types.js";
 import { Handle, raw, toInbox } from "./wasm.js";
+import { withoutSecrets } from "../secrets.js";
 
 /** Settings of a {@link ClusterClient}. */
 export interface ClusterConfig {
@@ -71,7 +74,8 @@ export interface HttpRequest {
  *
  * - `write`: append `messages` to that open gRPC request.
  * - `abort`: abort that HTTP exchange.
- * - `done`: a call has completed with a `response` (JSON text for `callRaw`) or an `error`, or a cancelled recipe has released its lease.
+ * - `done`: a call has completed with a `response` (JSON text for `callRaw`) or an `error`, or a cancelled recipe has released its
+ *   lease. It then has an `error` if it had lost that, its lock or its leadership.
  * - `ready`: a recipe has new events or has failed. Call {@link ClusterClient.nextEvent} until it has none.
  * - `closed`: the client is closed, and has no exchanges left.
  */
@@ -88,8 +92,8 @@ export type ClusterOutput =
   | { readonly kind: "ready"; readonly id: number }
   | { readonly kind: "closed" };
 
-/** @internal The outputs after {@link ClusterClient.drainLog}. */
-export type DriverOutput = ClusterOutput | { readonly kind: "log"; readonly line: string };
+/** @internal The outputs after {@link ClusterClient.drainEvents}. */
+export type DriverOutput = ClusterOutput | { readonly kind: "event"; readonly event: EtcdEvent };
 
 const FAILURES = ["not_sent", "rejected", "exhausted", "lost"] as const;
 /**
@@ -105,7 +109,7 @@ const settings = struct<ClusterConfig>(
     password: optional(text),
     timeoutMs: count(10_000),
     healthIntervalMs: count(3_000),
-    maxInFlight: count(64),
+    maxInFlight: count(1_024),
     seed: count(),
     isBrowser: flag,
     protocol: optional(text),
@@ -113,6 +117,16 @@ const settings = struct<ClusterConfig>(
   ["endpoints"],
 );
 const callArguments = struct({ namespace: octets, request: types.request });
+const statistics = list(struct<{ name: string; value: number }>({ name: text, value: count() }));
+const event = struct<EtcdEvent>({
+  kind: text,
+  level: text,
+  message: text,
+  endpoint: optional(text),
+  name: optional(text),
+  lease: optional(int),
+  cause: optional(text),
+});
 const outputs: Codec<DriverOutput[]> = list({ put: text.put, take: takeOutput });
 
 /**
@@ -266,9 +280,43 @@ export class ClusterClient {
     this.#run({}, (client) => client.failed_with(stream, name, wasConnected, cause, now));
   }
 
-  /** @internal Makes {@link drain} return the lines of the log too. */
-  drainLog(): void {
-    this.#run({}, (client) => client.drain_log());
+  /** @internal Makes {@link drain} return the events too. */
+  drainEvents(): void {
+    this.#run({}, (client) => client.drain_events());
+  }
+
+  /** @internal Returns a running worker's next ID. An error with `waitMs` means that the caller must wait and retry. */
+  generateId(id: number, unixMs: number, now: number): bigint {
+    const client = this.#live({});
+    return made(ask(() => client.generate_id(id, unixMs, now)));
+  }
+
+  /** @internal Returns the name for the span of an operation that was just started. */
+  startSpan(id: number): string | null {
+    this.#run({}, (client) => client.start_span(id));
+    return left(optional(text));
+  }
+
+  /** @internal Returns the member that has last got that operation. */
+  endSpan(id: number): number | undefined {
+    return this.#run({}, (client) => client.end_span(id));
+  }
+
+  /** @internal */
+  stats(): EtcdStats {
+    this.#run({}, (client) => client.stats());
+    const camelCase = (name: string): string => name.replace(/_(.)/gu, (_, letter: string) => letter.toUpperCase());
+    return Object.fromEntries(
+      left(statistics).map(({ name, value }) => [camelCase(name), value]),
+    ) as unknown as EtcdStats;
+  }
+
+  /** Changes the password for all later logins. Without `user`, the user stays the same. */
+  login(password: string, now: number, user = ""): void {
+    const client = this.#live({ now });
+    if (typeof password !== "string") throw new ArgumentError("password must be a string");
+    checkText(user, "user");
+    call(() => client.login(user, password, now));
   }
 
   /** {@core revision::cluster::ClusterClient::tick} */
@@ -289,6 +337,11 @@ export class ClusterClient {
 
   /** Returns all pending outputs in order. */
   drain(): ClusterOutput[] {
+    return withoutSecrets(this.drainForDriver());
+  }
+
+  /** @internal */
+  drainForDriver(): ClusterOutput[] {
     return this.#run({}, (client) => client.drain()) ? (left(outputs) as ClusterOutput[]) : [];
   }
 
@@ -350,8 +403,9 @@ function takeOutput(from: Reader): DriverOutput {
     case 4:
       return { kind: "done", id: from.count() };
     case 5: {
-      const [id, error] = [from.count(), new RevisionError(from.text(), from.text())];
-      return { kind: "done", id, error: Object.assign(error, { grpcCode: optional(count()).take(from) ?? undefined }) };
+      const [id, code, message] = [from.count(), from.text(), from.text()];
+      const details = JSON.parse(from.text()) as object;
+      return { kind: "done", id, error: revisionError({ code, message, details } as Refusal) as RevisionError };
     }
     case 6:
       return { kind: "ready", id: from.count() };
@@ -360,6 +414,6 @@ function takeOutput(from: Reader): DriverOutput {
     case 8:
       return { kind: "write", stream: from.count(), messages: from.bytes() };
     default:
-      return { kind: "log", line: from.text() };
+      return { kind: "event", event: event.take(from) };
   }
 }

@@ -14,14 +14,17 @@ import type { Refusal } from "../call.js";
  * `proposal_dropped`, `server_stopped`, `timeout`, `timeout_due_to_leader_fail`, `timeout_due_to_connection_lost`,
  * `timeout_wait_applied_index`, `unhealthy_cluster`, `corrupt_cluster`, `not_supported_for_learner`; and `server` for what is none of these.
  *
- * From the client of a cluster: `unreachable`, `connection_rejected`, `invalid_response`, `closed`, `invalid_argument`, and `unknown_outcome`.
- * After that one, and after `no_space`, a write may have been applied.
+ * From the client of a cluster: `unreachable`, `connection_rejected`, `invalid_response`, `closed`, `invalid_argument`, `key_without_lease`,
+ * `stale_token` and `unknown_outcome`. After the last, a write may have been applied. If etcd has answered it with an error, such as `no_space`,
+ * that is the `cause`.
  */
 export class RevisionError extends QuorateError {
   /** The number that gRPC has for it, if etcd would say it. */
   declare readonly grpcCode: number | undefined;
   /** With the code `id_not_due`: after how many milliseconds to ask again. */
   declare readonly waitMs?: number;
+  /** For a watch that fails with `compacted`: the oldest revision that etcd still has. */
+  declare readonly compactRevision?: number;
 }
 
 /** {@core revision::client::StaleToken} `code` is `stale_token`. */
@@ -40,5 +43,10 @@ for (const [type, name] of [
 
 export function revisionError({ code, message, details }: Refusal): QuorateError {
   if (Array.isArray(details)) return Object.assign(new StaleTokenError(code, message), { token: details[0], greatest: details[1] });
-  return Object.assign(new RevisionError(code, message), details);
+  const error = Object.assign(new RevisionError(code, message), details);
+  if (error.cause) {
+    const { code: causeCode, message: causeMessage, grpcCode } = error.cause as RevisionError;
+    error.cause = Object.assign(new RevisionError(causeCode, causeMessage), { grpcCode });
+  }
+  return error;
 }

@@ -35,17 +35,19 @@ export type Scenario = (servers: Servers) => unknown;
 export class Servers {
   /** Where all of them listen. */
   readonly host = HOST;
+  readonly #password: string | undefined;
 
   private constructor(
     private readonly system: System,
     /** For its views and events. */
     readonly world: World,
     private readonly listener: Listener,
-    /** The password of the Redis servers, if they have one. */
-    readonly password: string | undefined,
+    password: string | undefined,
     /** The name under which the sentinels know the master. */
     readonly masterName: string,
-  ) {}
+  ) {
+    this.#password = password;
+  }
 
   /** Starts them, ready to serve. {@link close} stops them. */
   static async start(system: System, { realTime = false, ports = [], password, users = [], sentinelPassword, masterName, ...settings }: ServersOptions = {}): Promise<Servers> {
@@ -68,6 +70,11 @@ export class Servers {
     const listener = new Listener(world, realTime, system === "etcd");
     await listener.open(machines.map((_, index) => ports[index] ?? 0)).catch((error) => (listener.close(), Promise.reject(error)));
     return new Servers(system, world, listener, password, masterName ?? "m1");
+  }
+
+  /** The password of the Redis servers, if they have one. */
+  get password(): string | undefined {
+    return this.#password;
   }
 
   /** The port of each machine. */
@@ -156,7 +163,7 @@ export class Servers {
     return this.#findings().redirected;
   }
 
-  /** The faults, what came of them, and a link to Quorum Lab. Writes the script to a temporary file, which it names. */
+  /** The faults, what came of them, and a link to Quorum Lab. Writes the script to a temporary file, which it names. Both have a stand-in for each password. */
   report(): string {
     return this.listener.withWorld(() => report(this.world));
   }

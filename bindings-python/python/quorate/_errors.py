@@ -589,15 +589,14 @@ class MergeError(RouteError):
 class RevisionError(_CodedError, ValueError):
     """etcd or a `Store` rejected a request, or a client recipe failed. The message is etcd's own.
 
-    Nothing changed, unless this is an `EtcdConnectionError` with the code ``unknown_outcome``, or the code is
-    ``no_space``: etcd applies the write that exceeds its quota.
+    Nothing changed, unless this is an `EtcdConnectionError` with the code ``unknown_outcome``.
 
     Codes: ``empty_key``, ``key_not_found``, ``value_provided``, ``lease_provided``, ``too_many_ops``,
     ``duplicate_key``, ``invalid_sort_option``, ``compacted``, ``future_revision``, ``lease_not_found``,
     ``lease_exists``, ``lease_ttl_too_large``.
 
-    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``, ``closed``, and
-    ``invalid_response`` if something other than etcd has refused the request.
+    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``, ``closed``,
+    ``key_without_lease``, ``stale_token``, and ``invalid_response`` if something other than etcd has refused the request.
 
     For malformed input: ``invalid_argument``, ``invalid_message``, ``invalid_snapshot``, ``invalid_state``.
 
@@ -608,13 +607,15 @@ class RevisionError(_CodedError, ValueError):
     ``unhealthy_cluster``, ``corrupt_cluster``, ``not_supported_for_learner``, and ``server`` for any other error.
     """
 
-    def __init__(self, message: str, code: str, grpc_code: int | None = None) -> None:
+    def __init__(self, message: str, code: str, grpc_code: int | None = None, compact_revision: int | None = None) -> None:
         super().__init__(message, code)
         self.grpc_code = grpc_code
         """The gRPC status code that etcd uses for the error, or `None` if it has none."""
+        self.compact_revision = compact_revision
+        """For a watch that fails with ``compacted``, the oldest revision that etcd still has. Otherwise `None`."""
 
     def __reduce__(self) -> tuple[typing.Any, ...]:
-        return type(self), (self.args[0], self._code, self.grpc_code)
+        return type(self), (self.args[0], self._code, self.grpc_code, self.compact_revision)
 
 
 class EtcdConnectionError(RevisionError, ConnectionError):
@@ -622,6 +623,7 @@ class EtcdConnectionError(RevisionError, ConnectionError):
 
     Codes: ``unreachable`` (no member served it in time, and it was not applied), ``connection_rejected`` (most members
     cannot be used, for example because of a certificate), ``unknown_outcome`` (a write was sent, and may be applied).
+    If etcd has answered that write with an error, such as ``no_space``, that is this one's ``__cause__``.
     """
 
 

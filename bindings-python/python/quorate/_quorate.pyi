@@ -517,12 +517,16 @@ class ClusterClient:
     - `user`, `password`: the login, if etcd has authentication enabled.
     - `timeout_ms`: the time that a call may take, including all its retries.
     - `health_interval_ms`: how often the member is checked while a watch is open and there are no other responses.
-    - `max_in_flight`: the maximum number of calls in flight to one member. Further ones wait.
+    - `max_in_flight`: the maximum number of calls in flight to one member. Further ones wait. At most 128 are sent.
     - `seed`: the seed for the jitter of backoffs.
 
     Raises `RevisionError` (code ``invalid_argument``) for an invalid setting.
     """
-    def __new__(cls, /, endpoints: SupportsGetItem[int, str], *, user: str | None = None, password: str | None = None, timeout_ms: SupportsIndex = 10000, health_interval_ms: SupportsIndex = 3000, max_in_flight: SupportsIndex = 64, seed: SupportsIndex = 0) -> ClusterClient: ...
+    def __new__(cls, /, endpoints: SupportsGetItem[int, str], *, user: str | None = None, password: str | None = None, timeout_ms: SupportsIndex = 10000, health_interval_ms: SupportsIndex = 3000, max_in_flight: SupportsIndex = 1024, seed: SupportsIndex = 0) -> ClusterClient: ...
+    def _generate_id(self, /, id: SupportsIndex, unix_ms: SupportsIndex, now: SupportsIndex) -> int:
+        """
+        Returns a running worker's next ID. Raises `IdNotDue` if the caller must wait and retry.
+        """
     def call(self, /, request: Request2, namespace: Buffer | str | None = None, *, now: SupportsIndex) -> int:
         """
         Starts a request, whose keys are relative to the prefix `namespace`, and returns its ID. `Done` follows within
@@ -538,7 +542,8 @@ class ClusterClient:
         """
         Cancels a call or stops a recipe. `Done` follows, unless the operation was already done.
 
-        A write that was not sent yet never will be. A recipe's lease is revoked first.
+        A write that was not sent yet never will be. A recipe's lease is revoked first. If it had lost its lease,
+        lock or leadership, `Done` has that error.
         """
     def close(self, /, *, now: SupportsIndex) -> None:
         """
@@ -572,11 +577,15 @@ class ClusterClient:
         """
     def is_live(self, /, id: SupportsIndex, *, now: SupportsIndex) -> bool:
         """
-        Returns whether a recipe's watch is established on a member that has a quorum, at `now`.
+        Returns whether a recipe's watch is known to be current at `now`.
         """
     def limit_wait(self, /, id: SupportsIndex, wait_ms: SupportsIndex) -> None:
         """
         Makes a lock that was just started fail with the code ``locked`` if another still holds it after `wait_ms`.
+        """
+    def login(self, /, password: str, user: str | None = None, *, now: SupportsIndex) -> None:
+        """
+        Changes the password for all later logins. Without `user`, the user stays the same.
         """
     @property
     def member(self, /) -> int:
@@ -1286,9 +1295,9 @@ class Entry:
 @final
 class EtcdPools:
     """
-    An etcd client with its HTTP connections, but without sockets. It takes its settings from `settings`.
+    An etcd client with its HTTP connections, but without sockets.
     """
-    def __new__(cls, /, settings: ClusterClient, protocol: str) -> EtcdPools: ...
+    def __new__(cls, /, endpoints: SupportsGetItem[int, str], protocol: str, has_tls: bool, *, user: str | None, password: str | None, timeout_ms: SupportsIndex, tls_name: str | None = None) -> EtcdPools: ...
     def closed(self, /, link: SupportsIndex, name: str, cause: str, now: SupportsIndex) -> None:
         """
         Call this when a connection ends or cannot be opened. `name` is that of its `errno` or of OpenSSL's reason.
@@ -1301,10 +1310,23 @@ class EtcdPools:
         """
         Returns the outputs, each as its kind, its link or operation, and its data; and the time of the next tick.
         """
+    def end_span(self, /, id: SupportsIndex) -> int | None:
+        """
+        Returns the member that has last got that operation.
+        """
+    def endpoint(self, /, member: SupportsIndex) -> tuple[str, int, str | None]:
+        """
+        Returns a member's host, its port, and the name that its certificate must have if it has TLS.
+        """
     @property
     def machine(self, /) -> ClusterClient:
         """
         The client. Take its outputs from `drain` here.
+        """
+    @staticmethod
+    def parse_endpoints(urls: SupportsGetItem[int, str], has_tls: bool) -> list[tuple[str, int, str | None]]:
+        """
+        Parses the URLs of a proxy's members, by the client's rules. Returns what `endpoint` would for each.
         """
     def received(self, /, link: SupportsIndex, data: Buffer, now: SupportsIndex) -> None:
         """
@@ -1313,6 +1335,14 @@ class EtcdPools:
     def sibling(self, /, seed: SupportsIndex) -> EtcdPools:
         """
         Returns a client without operations or connections that has this one's auth token and member.
+        """
+    def start_span(self, /, id: SupportsIndex) -> str | None:
+        """
+        Returns the name for the span of an operation that was just started.
+        """
+    def stats(self, /) -> dict[str, int]:
+        """
+        Returns the statistics by their names.
         """
 
 @final
@@ -1406,12 +1436,14 @@ class Gateway:
         The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     @staticmethod
-    def of_proxy_at(url: str, member_urls: SupportsGetItem[int, str], *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
+    def of_proxy_at(url: str, member_urls: SupportsGetItem[int, str], *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000, allow: SupportsGetItem[int, str] = ...) -> Gateway:
         """
         Creates a gateway that forwards requests to the members at `member_urls`.
 
         Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
         A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
+
+        It refuses web pages, and any host name but ``localhost`` and that of `url`, unless `allow` has that origin or name.
         """
     @staticmethod
     def of_store(store: Store, url: str) -> Gateway:
@@ -2550,8 +2582,8 @@ class RedisClient:
     >>> client.drain_all()[0].data[:20]
     b'*2\\r\\n$5\\r\\nHELLO\\r\\n$1\\r\\n3'
     >>> client.received(1, b"%1\\r\\n+proto\\r\\n:3\\r\\n+OK\\r\\n+OK\\r\\n", now=2)
-    >>> client.drain_all()
-    [Send(link=1, data=b'*2\\r\\n$3\\r\\nGET\\r\\n$8\\r\\ngreeting\\r\\n')]
+    >>> client.drain_all()[0].data
+    b'*2\\r\\n$3\\r\\nGET\\r\\n$8\\r\\ngreeting\\r\\n'
     >>> client.received(1, b"$2\\r\\nhi\\r\\n", now=3)
     >>> client.drain_all()
     [Done(request=1, reply='hi')]

@@ -14,9 +14,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ._drivers import constants as names
-from ._drivers.base import now_ms
 from ._drivers.observable import Observable
-from ._errors import ClientError
 from ._quorate import __version__
 
 if TYPE_CHECKING:
@@ -29,12 +27,12 @@ __all__ = ["instrument"]
 
 
 def instrument(
-    redis: aio.Redis | blocking.Redis,
+    redis: aio.Redis | blocking.Redis | aio.Etcd | blocking.Etcd,
     *,
     tracer_provider: TracerProvider | None = None,
     meter_provider: MeterProvider | None = None,
 ) -> None:
-    """Makes a client report to the given providers, or else to the global ones.
+    """Makes a client of Redis or etcd report to the given providers, or else to the global ones.
 
     Each command, script, pipeline and transaction gets a span and a ``db.client.operation.duration``. Each field of
     `quorate.client.Stats` becomes an instrument ``quorate.client.FIELD``, summed over the clients of one address and database.
@@ -44,6 +42,9 @@ def instrument(
     the prefix of a well-known error reply, ``_OTHER`` for other error replies, or the name of any other exception's class.
     The first error reply in a pipeline or a transaction fails its span.
 
+    With etcd, each call, commit and acquisition gets a span, and each field of `quorate.revision.cluster.Stats` becomes an
+    instrument ``quorate.etcd.FIELD``.
+
     Raises `ClientError` (code ``invalid_argument``) if the client is instrumented already, and `ModuleNotFoundError` without
     OpenTelemetry.
     """
@@ -52,21 +53,13 @@ def instrument(
         from opentelemetry import metrics, trace
     except ModuleNotFoundError:
         raise ModuleNotFoundError("quorate.telemetry needs opentelemetry-api: pip install 'quorate[opentelemetry]'") from None
-    from ._telemetry.instruments import observe
-    from ._telemetry.spans import OperationTracer, server_attributes
+    from ._telemetry.clients import instrument_etcd, instrument_redis
 
-    if not isinstance(redis, Observable):
-        raise TypeError(f"expected a Redis of quorate.aio or quorate.blocking, found {type(redis).__name__}")
-    if redis._tracer is not None:
-        raise ClientError("the client is instrumented already", "invalid_argument")
-    machine = redis._settings.new_machine(now_ms())
-    attributes = {
-        names.SYSTEM_NAME: names.SYSTEM,
-        names.NAMESPACE: str(machine.database),
-        **server_attributes(machine.first_address),
-    }
     tracer = trace.get_tracer("quorate", __version__, tracer_provider, names.SCHEMA_URL)
     meter = metrics.get_meter("quorate", __version__, meter_provider, names.SCHEMA_URL)
     # The global provider is a proxy until one is set, so it cannot be told by its identity.
-    observe(redis, attributes, meter, None if meter_provider is metrics.get_meter_provider() else meter_provider)
-    redis._tracer = OperationTracer(tracer, meter, attributes)
+    provider = None if meter_provider is metrics.get_meter_provider() else meter_provider
+    if isinstance(redis, Observable):
+        instrument_redis(redis, tracer, meter, provider)
+    else:
+        instrument_etcd(redis, tracer, meter, provider)

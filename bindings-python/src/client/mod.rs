@@ -55,8 +55,8 @@ use crate::resp::value::{Replies, Settings};
 /// >>> client.drain_all()[0].data[:20]
 /// b'*2\r\n$5\r\nHELLO\r\n$1\r\n3'
 /// >>> client.received(1, b"%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n", now=2)
-/// >>> client.drain_all()
-/// [Send(link=1, data=b'*2\r\n$3\r\nGET\r\n$8\r\ngreeting\r\n')]
+/// >>> client.drain_all()[0].data
+/// b'*2\r\n$3\r\nGET\r\n$8\r\ngreeting\r\n'
 /// >>> client.received(1, b"$2\r\nhi\r\n", now=3)
 /// >>> client.drain_all()
 /// [Done(request=1, reply='hi')]

@@ -174,11 +174,7 @@ pub(super) fn output_of<'py>(py: Python<'py>, output: Output) -> PyResult<Client
         Output::Call(call) => class("Call")?.call1((call.id, call.path(), call.body()))?,
         Output::Watch(request) => class("Watch")?.call1((request.to_json(),))?,
         Output::Failed(failure) => {
-            let error = if let client::Failure::Refused(refused) = failure {
-                error::revision(refused)
-            } else {
-                error::revision_without_grpc(&failure, failure.code())
-            };
+            let error = super::cluster::exception(failure.into());
             class("Failed")?.call1((error.into_bound_py_any(py)?,))?
         }
         // Each needs a dataclass of the same name.

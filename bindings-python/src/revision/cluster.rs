@@ -39,7 +39,7 @@ typed_result!(Reason, PyAny, type_hint_identifier!("quorate._errors", "RevisionE
 /// - `user`, `password`: the login, if etcd has authentication enabled.
 /// - `timeout_ms`: the time that a call may take, including all its retries.
 /// - `health_interval_ms`: how often the member is checked while a watch is open and there are no other responses.
-/// - `max_in_flight`: the maximum number of calls in flight to one member. Further ones wait.
+/// - `max_in_flight`: the maximum number of calls in flight to one member. Further ones wait. At most 128 are sent.
 /// - `seed`: the seed for the jitter of backoffs.
 ///
 /// Raises `RevisionError` (code ``invalid_argument``) for an invalid setting.
@@ -50,7 +50,7 @@ pub(crate) struct ClusterClient(pub(super) Lock<HttpClient>);
 impl ClusterClient {
     #[new]
     #[pyo3(signature = (
-        endpoints, *, user=None, password=None, timeout_ms=10_000, health_interval_ms=3_000, max_in_flight=64, seed=0
+        endpoints, *, user=None, password=None, timeout_ms=10_000, health_interval_ms=3_000, max_in_flight=1_024, seed=0
     ))]
     fn new(
         endpoints: Vec<String>,
@@ -67,6 +67,16 @@ impl ClusterClient {
         config.max_in_flight = max_in_flight;
         let client = cluster::ClusterClient::new(config).map_err(exception)?;
         Ok(Self(Lock::new(HttpClient::new(client))))
+    }
+
+    /// Changes the password for all later logins. Without `user`, the user stays the same.
+    #[pyo3(signature = (password, user=None, *, now))]
+    fn login(&self, py: Python<'_>, password: &str, user: Option<&str>, now: u64) -> PyResult<()> {
+        self.0
+            .lock(py)?
+            .client_mut()
+            .login(user, password, now)
+            .map_err(exception)
     }
 
     /// Starts a request, whose keys are relative to the prefix `namespace`, and returns its ID. `Done` follows within
@@ -157,6 +167,12 @@ impl ClusterClient {
         event.map_err(exception)?.map(|event| output_of(py, event)).transpose()
     }
 
+    /// Returns a running worker's next ID. Raises `IdNotDue` if the caller must wait and retry.
+    fn _generate_id(&self, py: Python<'_>, id: u64, unix_ms: u64, now: u64) -> PyResult<u64> {
+        let result = self.0.lock(py)?.client_mut().generate_id(id, unix_ms, now);
+        result.map_err(exception)?.map_err(super::ids::refused)
+    }
+
     /// Returns the reason that a recipe no longer runs, or `None` while it does. After `cancel`, its code is ``closed``.
     fn error<'py>(&self, py: Python<'py>, id: u64) -> PyResult<Option<Reason<'py>>> {
         let error = self.0.lock(py)?.client().error(id);
@@ -173,15 +189,16 @@ impl ClusterClient {
         Ok(self.0.lock(py)?.client().is_held(id, now))
     }
 
-    /// Returns whether a recipe's watch is established on a member that has a quorum, at `now`.
+    /// Returns whether a recipe's watch is known to be current at `now`.
     #[pyo3(signature = (id, *, now))]
     fn is_live(&self, py: Python<'_>, id: u64, now: u64) -> PyResult<bool> {
-        Ok(self.0.lock(py)?.client().is_live(id, now))
+        Ok(self.0.lock(py)?.client_mut().is_live(id, now))
     }
 
     /// Cancels a call or stops a recipe. `Done` follows, unless the operation was already done.
     ///
-    /// A write that was not sent yet never will be. A recipe's lease is revoked first.
+    /// A write that was not sent yet never will be. A recipe's lease is revoked first. If it had lost its lease,
+    /// lock or leadership, `Done` has that error.
     #[pyo3(signature = (id, *, now))]
     fn cancel(&self, py: Python<'_>, id: u64, now: u64) -> PyResult<()> {
         self.0.lock(py).map(|mut http| http.client_mut().cancel(id, now))
@@ -248,14 +265,18 @@ fn prefix(namespace: Option<Data<'_>>) -> Namespace {
 }
 
 pub(super) fn exception(error: Error) -> PyErr {
-    let arguments = (error.to_string(), error.code(), error.grpc_code());
-    match matches!(
+    let (message, code, grpc_code) = (error.to_string(), error.code(), error.grpc_code());
+    if !matches!(
         error,
         Error::Unreachable(_) | Error::UnknownOutcome(_) | Error::Rejected(_)
     ) {
-        true => EtcdConnectionError::new_err(arguments),
-        false => RevisionError::new_err(arguments),
+        return RevisionError::new_err((message, code, grpc_code, error.compact_revision()));
     }
+    let exception = EtcdConnectionError::new_err((message, code));
+    if let Some(cause) = error.server_cause() {
+        Python::attach(|py| exception.set_cause(py, Some(crate::error::revision(cause))));
+    }
+    exception
 }
 
 /// Returns a response and an error, of which at least one is `None`.

@@ -41,11 +41,15 @@ impl Gateway {
     ///
     /// Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
     /// A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
+    ///
+    /// It refuses web pages, and any host name but ``localhost`` and that of `url`, unless `allow` has that origin or name.
     #[staticmethod]
-    #[pyo3(signature = (url, member_urls, *, timeout_ms=5_000, cache_ms=1_000))]
-    fn of_proxy_at(url: &str, member_urls: Vec<String>, timeout_ms: u64, cache_ms: u64) -> Self {
+    #[pyo3(signature = (url, member_urls, *, timeout_ms=5_000, cache_ms=1_000, allow=Vec::new()), text_signature = "(url, member_urls, *, timeout_ms=5000, cache_ms=1000, allow=...)")]
+    fn of_proxy_at(url: &str, member_urls: Vec<String>, timeout_ms: u64, cache_ms: u64, allow: Vec<String>) -> Self {
         let proxy = proxy(member_urls.len() as u32, timeout_ms, cache_ms);
-        Self(Lock::new(gateway::Gateway::of_proxy_at(proxy, url, member_urls)))
+        let mut gateway = gateway::Gateway::of_proxy_at(proxy, url, member_urls);
+        allow.iter().for_each(|name| gateway.allow(name));
+        Self(Lock::new(gateway))
     }
 
     /// Call this when a client connects. Returns the ID of the connection.

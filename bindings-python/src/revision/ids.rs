@@ -99,7 +99,7 @@ impl Worker {
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
 )]
-fn refused(failed: IdError) -> PyErr {
+pub(super) fn refused(failed: IdError) -> PyErr {
     match failed {
         IdError::Wait(wait_ms) => IdNotDue::new_err((failed.to_string(), failed.code(), wait_ms)),
         _ => error::revision_without_grpc(&failed, failed.code()),

@@ -1,5 +1,7 @@
 //! The connection pools behind `quorate.aio.Etcd`.
 
+use std::collections::HashMap;
+
 use pyo3::prelude::*;
 use pyo3::{IntoPyObjectExt, intern};
 use quorate::revision::cluster;
@@ -11,7 +13,7 @@ use super::message::word;
 use crate::lock::Lock;
 use crate::raft::wire::Bytes;
 
-/// An etcd client with its HTTP connections, but without sockets. It takes its settings from `settings`.
+/// An etcd client with its HTTP connections, but without sockets.
 #[pyclass(frozen, module = "quorate._quorate")]
 pub(crate) struct EtcdPools {
     /// The client. Take its outputs from `drain` here.
@@ -22,9 +24,34 @@ pub(crate) struct EtcdPools {
 
 #[pymethods]
 impl EtcdPools {
+    /// Parses the URLs of a proxy's members, by the client's rules. Returns what `endpoint` would for each.
+    #[staticmethod]
+    fn parse_endpoints(urls: Vec<String>, has_tls: bool) -> PyResult<Vec<(String, u16, Option<String>)>> {
+        let endpoints = cluster::Config::new(urls).parse_endpoints(has_tls).map_err(exception)?;
+        Ok(endpoints.iter().map(parts).collect())
+    }
+
     #[new]
-    fn new(py: Python<'_>, settings: &ClusterClient, protocol: &str) -> PyResult<Self> {
-        let config = settings.0.lock(py)?.client().config().clone();
+    #[pyo3(signature = (endpoints, protocol, has_tls, *, user, password, timeout_ms, tls_name=None))]
+    #[expect(clippy::too_many_arguments, reason = "they are the arguments of `Etcd`")]
+    fn new(
+        py: Python<'_>,
+        endpoints: Vec<String>,
+        protocol: &str,
+        has_tls: bool,
+        user: Option<String>,
+        password: Option<String>,
+        timeout_ms: u64,
+        tls_name: Option<String>,
+    ) -> PyResult<Self> {
+        let mut config = cluster::Config::new(endpoints);
+        config.user = user;
+        config.password = password;
+        config.timeout_ms = timeout_ms;
+        config.tls_name = tls_name;
+        // Errors and events then name the port too.
+        let endpoints = config.parse_endpoints(has_tls).map_err(exception)?;
+        config.endpoints = endpoints.iter().map(ToString::to_string).collect();
         Self::of(
             py,
             cluster::ClusterClient::with_pools(config, word(protocol)?).map_err(exception)?,
@@ -34,6 +61,26 @@ impl EtcdPools {
     /// Returns a client without operations or connections that has this one's auth token and member.
     fn sibling(&self, py: Python<'_>, seed: u64) -> PyResult<Self> {
         Self::of(py, self.with(py, |_, http| http.client().sibling(seed))?)
+    }
+
+    /// Returns a member's host, its port, and the name that its certificate must have if it has TLS.
+    fn endpoint(&self, py: Python<'_>, member: u32) -> PyResult<(String, u16, Option<String>)> {
+        self.with(py, |pools, _| parts(pools.endpoint(member)))
+    }
+
+    /// Returns the name for the span of an operation that was just started.
+    fn start_span(&self, py: Python<'_>, id: u64) -> PyResult<Option<&'static str>> {
+        self.with(py, |_, http| http.client_mut().start_span(id))
+    }
+
+    /// Returns the member that has last got that operation.
+    fn end_span(&self, py: Python<'_>, id: u64) -> PyResult<Option<u32>> {
+        self.with(py, |_, http| http.client_mut().end_span(id))
+    }
+
+    /// Returns the statistics by their names.
+    fn stats(&self, py: Python<'_>) -> PyResult<HashMap<&'static str, u64>> {
+        self.with(py, |_, http| http.client().stats().fields().collect())
     }
 
     /// Call this when a connection is established.
@@ -53,11 +100,11 @@ impl EtcdPools {
 
     /// Returns the outputs, each as its kind, its link or operation, and its data; and the time of the next tick.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<(Vec<Bound<'py, PyAny>>, Option<u64>)> {
-        let (outputs, next_tick, log) = self.with(py, |pools, http| {
+        let (outputs, next_tick, events) = self.with(py, |pools, http| {
             (
                 Vec::from_iter(std::iter::from_fn(|| pools.poll(http))),
                 pools.next_tick_ms(http),
-                http.client_mut().take_log(),
+                Vec::from_iter(std::iter::from_fn(|| http.client_mut().take_event())),
             )
         })?;
         let outputs = outputs.into_iter().map(|output| match output {
@@ -73,11 +120,20 @@ impl EtcdPools {
             Output::Ready(id) => (intern!(py, "ready"), id, ()).into_bound_py_any(py),
             Output::Closed => ("closed", 0, ()).into_bound_py_any(py),
         });
-        let log = log.map(|line| match line {
-            cluster::Log::Info(line) => ("info", 0, line).into_bound_py_any(py),
-            cluster::Log::Warning(line) => ("warning", 0, line).into_bound_py_any(py),
+        let events = events.into_iter().map(|event| {
+            let (kind, level, message) = (event.kind.as_str(), event.level.as_str(), event.to_string());
+            let fields = (
+                kind,
+                level,
+                message,
+                event.endpoint,
+                event.name,
+                event.lease,
+                event.cause,
+            );
+            ("event", 0, fields).into_bound_py_any(py)
         });
-        Ok((outputs.chain(log).collect::<PyResult<_>>()?, next_tick))
+        Ok((events.chain(outputs).collect::<PyResult<_>>()?, next_tick))
     }
 }
 
@@ -85,7 +141,7 @@ impl EtcdPools {
     fn of(py: Python<'_>, client: cluster::ClusterClient) -> PyResult<Self> {
         let http = HttpClient::new(client);
         Ok(Self {
-            pools: Lock::new(Pools::new(&http).map_err(exception)?),
+            pools: Lock::new(Pools::new(&http, false).map_err(exception)?),
             machine: Py::new(py, ClusterClient(Lock::new(http)))?,
         })
     }
@@ -93,4 +149,8 @@ impl EtcdPools {
     fn with<R>(&self, py: Python<'_>, work: impl FnOnce(&mut Pools, &mut HttpClient) -> R) -> PyResult<R> {
         Ok(work(&mut *self.pools.lock(py)?, &mut *self.machine.get().0.lock(py)?))
     }
+}
+
+fn parts(endpoint: &cluster::Endpoint) -> (String, u16, Option<String>) {
+    (endpoint.host.clone(), endpoint.port, endpoint.tls_name.clone())
 }

@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 use super::psync::History;
 use super::trace::Trace;
 use super::{ClientId, ReplicaId};
+use crate::secrets::debug_variants;
 
 /// An action that the caller must carry out for a replication server, or an event that it may observe.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
@@ -116,6 +117,14 @@ pub enum Output {
     },
     /// A diagnostic event that explains a decision. Emitted only with [`Config::trace`](super::Config::trace).
     Trace(Trace),
+}
+
+debug_variants! {
+    Output: Send { replica, bytes }, Close { replica }, TakeSnapshot { offset }, SendSnapshot { replica, framing },
+    Connect { attempt, host, port }, Disconnect { attempt }, SendToPrimary { attempt; bytes }, SnapshotBegins { size },
+    LoadSnapshot {}, SnapshotAborted {}, Apply { args, offset }, Waited { client, replicas, timed_out },
+    WaitBroken { client }, HistoryChanged { history, cause }, LinkChanged { up };
+    SnapshotBytes, Trace
 }
 
 /// The reason why a server's replication ID changed.

@@ -17,6 +17,7 @@ use super::wait::Waits;
 use crate::added::Added;
 use crate::host::same_host;
 use crate::random::Random;
+use crate::secrets::debug_only;
 
 /// The interval of the replication cron (`replicationCron`), in milliseconds.
 const CRON_MS: u64 = 1_000;
@@ -42,7 +43,7 @@ pub enum Access {
 }
 
 /// The replication logic of one Redis server, as a state machine without IO. See the [module](super) for the contract.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Server {
     pub(super) config: Config,
@@ -62,6 +63,8 @@ pub struct Server {
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) version: Added<Option<(u8, u8, u8)>, 5>,
 }
+
+debug_only!(Server { config });
 
 impl Server {
     /// Creates a primary without data, like a newly started `redis-server`. The first cron run is due at `now_ms`.

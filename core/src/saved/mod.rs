@@ -18,7 +18,7 @@
 //! # Format
 //! A state is the line `quorate-state 3 KIND sum=CHECKSUM HASH`, followed by the machine's fields as [`encode`] writes
 //! them. The checksum is the 64-bit FNV-1a of the kind, the hash and the fields' bytes. The hash is that of the fields
-//! alone, and a reader does not compute it. The version is 4 or 5 only if the machine uses a field that the version
+//! alone, and a reader does not compute it. The version is above 3 only if the machine uses a field that the version
 //! before lacks.
 //!
 //! The oldest states have no `sum=`. They open if they parse to their end, and a store's snapshot in them has a checksum of its own. Version 1

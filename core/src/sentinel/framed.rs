@@ -28,11 +28,20 @@ use crate::resp::{Links, NotTaken};
 /// }
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Framed<M> {
     pub(crate) machine: M,
     pub(crate) links: Links,
+}
+
+/// Omits the buffers, which can hold a password.
+impl<M: core::fmt::Debug> core::fmt::Debug for Framed<M> {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        f.debug_struct("Framed")
+            .field("machine", &self.machine)
+            .finish_non_exhaustive()
+    }
 }
 
 impl<M> Framed<M> {

@@ -22,6 +22,7 @@ use super::scripts::Scripts;
 use super::{Address, Config, Error, Event, LinkKind, Output, ScriptExit, Trace};
 use crate::random::Random;
 use crate::resp::{Encoder, Protocol, Value};
+use crate::secrets::debug_only;
 
 /// A timestamp or a duration in milliseconds. The clock may start at any value and may go backwards.
 pub type Millis = i64;
@@ -42,7 +43,7 @@ pub type ScriptId = u64;
 pub(super) const NEVER: Millis = i64::MIN / 4;
 
 /// A Redis Sentinel as a state machine without I/O. See the [module](super) for the contract.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
     feature = "serde",
@@ -75,6 +76,8 @@ pub struct Sentinel {
     /// User and system CPU time in microseconds, if the driver reports them.
     pub(super) cpu_us: Option<(u64, u64)>,
 }
+
+debug_only!(Sentinel {});
 
 impl Sentinel {
     /// Creates a sentinel from settings and configuration lines. `lines` are those of a configuration file, or the most

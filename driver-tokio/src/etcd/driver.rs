@@ -5,15 +5,18 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
 use quorate::revision::Namespace;
-use quorate::revision::client::{Client, Output as Event};
-use quorate::revision::cluster::{ClusterClient, Error, Log, OperationId, Outcome};
+use quorate::revision::client::{Client, IdError, Output as Event};
+use quorate::revision::cluster::{self, ClusterClient, Error, OperationId, Outcome};
 use quorate::revision::gateway::HttpClient;
 use quorate_http2::client::{Output, Pools};
 use tokio::runtime::Handle;
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{broadcast, mpsc, oneshot, watch};
 use tokio::task::AbortHandle;
 
+use super::listeners::{self, MAX_UNREAD};
 use super::socket::{self, Socket};
+#[cfg(feature = "opentelemetry")]
+use super::spans::Span;
 use crate::link::Tls;
 
 /// A smaller gain of the wall clock is drift.
@@ -23,6 +26,9 @@ const MIN_SUSPENSION: Duration = Duration::from_secs(1);
 pub(super) struct Driver {
     state: Mutex<State>,
     runtime: Handle,
+    pub(super) events: broadcast::Sender<cluster::Event>,
+    #[cfg(feature = "opentelemetry")]
+    pub(super) observer: std::sync::OnceLock<crate::telemetry::Observer>,
 }
 
 struct State {
@@ -115,6 +121,9 @@ impl Driver {
         let driver = Arc::new(Self {
             state: Mutex::new(state),
             runtime: Handle::current(),
+            events: broadcast::Sender::new(MAX_UNREAD),
+            #[cfg(feature = "opentelemetry")]
+            observer: std::sync::OnceLock::new(),
         });
         let guard = ShutdownGuard(Arc::downgrade(&driver));
         driver.runtime.spawn(async move {
@@ -129,22 +138,39 @@ impl Driver {
         self.with_state(|state, now| input(state.http.client_mut(), now))
     }
 
-    /// Starts an operation with `start`, which returns its ID, and returns its result. Dropping the future cancels it.
-    pub(super) async fn result(
+    /// Starts a call with `start`, which returns its ID, and returns its result. Dropping the future cancels it.
+    pub(super) async fn call(
         self: &Arc<Self>,
-        start: impl FnOnce(&mut ClusterClient, u64) -> Result<OperationId, Error>,
+        start: impl FnOnce(&mut ClusterClient, u64) -> OperationId,
     ) -> Result<Outcome, Error> {
         let (sender, receiver) = oneshot::channel();
-        let id = self.with_state(|state, now| {
-            let id = start(state.http.client_mut(), now)?;
+        let (id, name) = self.with_state(|state, now| {
+            let id = start(state.http.client_mut(), now);
             state.pending.insert(id, sender);
-            Ok::<_, Error>(id)
-        })?;
+            (id, self.span_name(state.http.client_mut(), id))
+        });
         let _cancel = Operation {
             driver: Arc::clone(self),
             id,
         };
-        receiver.await.unwrap_or(Err(Error::Closed))
+        self.traced(id, name, async { receiver.await.unwrap_or(Err(Error::Closed)) })
+            .await
+    }
+
+    /// Returns the statistics, without running the client.
+    pub(super) fn stats(&self) -> cluster::Stats {
+        self.state
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .http
+            .client()
+            .stats()
+    }
+
+    #[cfg(feature = "opentelemetry")]
+    pub(super) fn endpoint(&self, member: u32) -> cluster::Endpoint {
+        let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        state.pools.endpoint(member).clone()
     }
 
     /// Starts closing the client. The returned future completes when it is closed.
@@ -160,6 +186,39 @@ impl Driver {
         }
     }
 
+    /// Returns the name for an operation's span, if the client has telemetry.
+    #[cfg_attr(
+        not(feature = "opentelemetry"),
+        expect(unused_variables, clippy::unused_self, reason = "it has none")
+    )]
+    fn span_name(&self, client: &mut ClusterClient, id: OperationId) -> Option<&'static str> {
+        cfg_select! {
+            feature = "opentelemetry" => self.observer.get().and_then(|_| client.start_span(id)),
+            _ => None,
+        }
+    }
+
+    /// Awaits an operation's result, within a span if it has a name for one.
+    #[cfg_attr(
+        not(feature = "opentelemetry"),
+        expect(unused_variables, reason = "there are no spans")
+    )]
+    async fn traced<R>(
+        self: &Arc<Self>,
+        id: OperationId,
+        name: Option<&str>,
+        result: impl Future<Output = Result<R, Error>>,
+    ) -> Result<R, Error> {
+        #[cfg(feature = "opentelemetry")]
+        if let Some((observer, name)) = self.observer.get().zip(name) {
+            let mut span = Span::start(self, observer, id, name);
+            let result = result.await;
+            span.record(result.as_ref().err());
+            return result;
+        }
+        result.await
+    }
+
     fn with_state<R>(self: &Arc<Self>, input: impl FnOnce(&mut State, u64) -> R) -> R {
         let mut guard = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         let state = &mut *guard;
@@ -171,13 +230,13 @@ impl Driver {
         let is_busy = state.tls.is_some() && state.http.client().next_tick_ms().is_some();
         state.busy = is_busy.then(|| Arc::clone(self));
         self.set_timer(state, now);
-        if let Some(line) = state.http.client_mut().take_log() {
-            // A subscriber may call the client.
-            drop(guard);
-            match line {
-                Log::Info(line) => tracing::info!(target: "quorate", "{line}"),
-                Log::Warning(line) => tracing::warn!(target: "quorate", "{line}"),
-            }
+        let events = Vec::from_iter(std::iter::from_fn(|| state.http.client_mut().take_event()));
+        // A subscriber may call the client.
+        drop(guard);
+        for event in events {
+            listeners::trace(&event);
+            // It fails only if no stream is open.
+            let _ = self.events.send(event);
         }
         result
     }
@@ -226,6 +285,15 @@ impl Driver {
         });
         if let Some((_, later)) = state.timer.replace((at, timer.abort_handle())) {
             later.abort();
+        }
+    }
+}
+
+#[cfg(feature = "opentelemetry")]
+impl Drop for Driver {
+    fn drop(&mut self) {
+        if let Some(observer) = self.observer.get() {
+            observer.retire(self.stats().fields());
         }
     }
 }
@@ -298,21 +366,39 @@ impl Operation {
         self.wait(check).await
     }
 
+    /// Like [`next`](Self::next), within a span.
+    pub(super) async fn acquire<R>(&self, select: impl FnMut(Event) -> Option<R>) -> Result<R, Error> {
+        self.traced(self.next(select)).await
+    }
+
+    /// Awaits work with this recipe, within a span if the client has telemetry.
+    pub(super) async fn traced<R>(&self, work: impl Future<Output = Result<R, Error>>) -> Result<R, Error> {
+        let name = self.driver.input(|client, _| self.driver.span_name(client, self.id));
+        self.driver.traced(self.id, name, work).await
+    }
+
+    pub(super) fn generate_id(&self, unix_ms: u64) -> Result<Result<u64, IdError>, Error> {
+        self.driver
+            .input(|client, now| client.generate_id(self.id, unix_ms, now))
+    }
+
     pub(super) async fn lost(&self) -> Error {
         self.wait(|client, _| client.error(self.id)).await
     }
 
     /// Cancels the recipe, and waits until its lease is revoked or the timeout has passed.
-    pub(super) async fn stop(&self) {
-        let cancel = |client: &mut ClusterClient, now| match client.error(self.id) {
-            Some(Error::Closed) => Err(Error::Closed),
-            _ => {
-                client.cancel(self.id, now);
-                Ok(self.id)
+    ///
+    /// # Errors
+    /// The reason that it had lost what it held, or [`Error::Closed`] if it was already stopped.
+    pub(super) async fn stop(&self) -> Result<(), Error> {
+        let (sender, receiver) = oneshot::channel();
+        self.driver.with_state(|state, now| {
+            if state.http.client().error(self.id) != Some(Error::Closed) {
+                state.http.client_mut().cancel(self.id, now);
+                state.pending.insert(self.id, sender);
             }
-        };
-        // It fails only if the recipe was already stopped.
-        let _ = self.driver.result(cancel).await;
+        });
+        receiver.await.unwrap_or(Err(Error::Closed)).map(drop)
     }
 
     /// Calls `check` each time that the recipe is ready, until it has a result.

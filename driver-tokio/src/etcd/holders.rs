@@ -23,8 +23,12 @@ macro_rules! holders {
 
         /// Revokes the lease, and waits for that. If no member can be reached within the timeout, the lease is left to
         /// expire. Dropping the handle does the same in the background, as long as the runtime runs.
-        pub async fn release(self) {
-            self.operation.stop().await;
+        ///
+            /// # Errors
+            /// The reason that it was lost before, such as `session_expired` or `closed`. Work that relied on it may then
+            /// have overlapped with another holder's. A worker reports only `closed`, because its IDs stay unique.
+            pub async fn release(self) -> Result<(), Error> {
+                self.operation.stop().await
         }
     })+ };
 }
@@ -89,29 +93,34 @@ impl Leader {
 }
 
 /// A generator of Snowflake IDs whose worker number is leased from etcd, from [`Etcd::worker`](super::Etcd::worker).
+/// If it loses the number, it claims one again.
 #[derive(Debug)]
 #[must_use = "dropping a worker releases its number"]
 pub struct IdWorker {
     pub(super) operation: Operation,
-    /// The worker number.
-    pub number: u32,
 }
 
 impl IdWorker {
-    /// Returns the next ID, and waits first if its timestamp is not due.
+    /// Returns the worker number, or `None` while it has none.
+    pub fn number(&self) -> Option<u32> {
+        let number = |recipe: &mut Client, _| {
+            if let Client::Worker(worker) = recipe {
+                worker.number()
+            } else {
+                None
+            }
+        };
+        self.operation.update(number).ok()?
+    }
+
+    /// Returns the next ID. It waits first if its timestamp is not due, or up to the timeout for a lost number.
     ///
     /// # Errors
-    /// [`IdError::NoNumber`] if the number is lost; [`lost`](Self::lost) has the reason. Other variants if the wall clock
-    /// is out of range.
+    /// [`IdError::NoNumber`] while it has had no number for longer, or once it has ended; [`lost`](Self::lost) then has the
+    /// reason. Other variants if the wall clock is out of range.
     pub async fn next_id(&self) -> Result<u64, IdError> {
         loop {
-            let next = self.operation.update(|recipe, now| {
-                let Client::Worker(worker) = recipe else {
-                    return Err(IdError::NoNumber);
-                };
-                worker.next_id(unix_ms(), now)
-            });
-            match next.unwrap_or(Err(IdError::NoNumber)) {
+            match self.operation.generate_id(unix_ms()).unwrap_or(Err(IdError::NoNumber)) {
                 Err(IdError::Wait(wait_ms)) => tokio::time::sleep(Duration::from_millis(wait_ms)).await,
                 result => return result,
             }
@@ -141,8 +150,7 @@ pub struct Changed {
 }
 
 impl Watch {
-    /// Returns whether it is established on a member that has a quorum. This is false within five seconds of a fault,
-    /// by default.
+    /// Returns whether it is known to be current. This is false within five seconds of a fault, by default.
     pub fn is_live(&self) -> bool {
         self.0.is_live()
     }
@@ -177,8 +185,7 @@ impl Watch {
 pub struct Observer(pub(super) Operation);
 
 impl Observer {
-    /// Returns whether it is established on a member that has a quorum. This is false within five seconds of a fault,
-    /// by default.
+    /// Returns whether it is known to be current. This is false within five seconds of a fault, by default.
     pub fn is_live(&self) -> bool {
         self.0.is_live()
     }

@@ -10,15 +10,17 @@
 //!     etcd.put("greeting", "hello").await?;
 //!     let lock = etcd.lock("jobs", 10).await?;
 //!     println!("{}", lock.token);
-//!     lock.release().await;
-//!     Ok(())
+//!     lock.release().await
 //! }
 //! ```
 
 mod driver;
 mod holders;
+mod listeners;
 mod pages;
 mod socket;
+#[cfg(feature = "opentelemetry")]
+mod spans;
 mod transaction;
 
 use std::hash::{BuildHasher, RandomState};
@@ -30,7 +32,7 @@ use quorate::revision::client::{
 };
 pub use quorate::revision::client::{Isolation, SnowflakeConfig, TrackerConfig};
 use quorate::revision::cluster::{ClusterClient, Outcome};
-pub use quorate::revision::cluster::{Config, Error, Protocol};
+pub use quorate::revision::cluster::{Config, Error, Event, EventKind, Level, Protocol, Stats};
 use quorate::revision::gateway::HttpClient;
 use quorate::revision::{
     Compare, DeleteRangeRequest, KeyValue, Namespace, PutRequest, RangeRequest, Request, Response, TxnRequest,
@@ -41,6 +43,7 @@ use crate::link::Tls;
 use crate::rustls::ClientConfig;
 use driver::{Driver, Operation};
 pub use holders::{Changed, IdWorker, Leader, Lease, Lock, Observer, Watch};
+pub use listeners::Events;
 pub use pages::Pages;
 use quorate_http2::client::Pools;
 pub use transaction::Transaction;
@@ -48,7 +51,7 @@ pub use transaction::Transaction;
 /// Creates a client with the default settings, given its members' URLs. It connects when it is first used.
 ///
 /// # Errors
-/// [`Error::InvalidArgument`] for an invalid URL.
+/// The code `invalid_argument` for an invalid URL.
 ///
 /// # Panics
 /// Outside of a tokio runtime, as [`tokio::spawn`] does.
@@ -59,7 +62,7 @@ pub fn connect(endpoints: impl IntoIterator<Item = impl Into<String>>) -> Result
 /// A client of etcd. Clones share its connections, which close when the last clone, lock and watch is dropped.
 ///
 /// It uses the first member that has a quorum, and changes when that one fails. A write that fails was not applied,
-/// unless the error is [`Error::UnknownOutcome`] or etcd's `no_space`. Dropping a request's future cancels it: if it is
+/// unless the error is [`Error::UnknownOutcome`]. Dropping a request's future cancels it: if it is
 /// still unsent, it never will be sent.
 ///
 /// Its tasks run on the runtime that created it, which needs IO and timers enabled. When that runtime shuts down, all
@@ -85,7 +88,7 @@ impl Etcd {
     /// Creates a client with the given settings. Its endpoints are URLs, whose default port is 2379.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] for an invalid URL or setting.
+    /// The code `invalid_argument` for an invalid URL or setting.
     ///
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
@@ -93,8 +96,8 @@ impl Etcd {
         Self::with_protocol(config, None, Protocol::Auto)
     }
 
-    /// Creates a client like [`new`](Self::new), whose `https` endpoints use the given rustls settings, for example to
-    /// present a client certificate.
+    /// Creates a client like [`new`](Self::new), with rustls settings, for example to present a client certificate. All
+    /// endpoints must then begin with `https://`.
     pub fn with_tls(config: Config, tls: Arc<ClientConfig>) -> Result<Self, Error> {
         Self::with_protocol(config, Some(tls), Protocol::Auto)
     }
@@ -106,15 +109,9 @@ impl Etcd {
         tls: Option<Arc<ClientConfig>>,
         protocol: Protocol,
     ) -> Result<Self, Error> {
-        let is_https = |url: &String| url.get(..6).is_some_and(|scheme| scheme.eq_ignore_ascii_case("https:"));
-        if tls.is_some() && !config.endpoints.iter().any(is_https) {
-            return Err(Error::InvalidArgument(
-                "TLS settings require an endpoint that begins with https://",
-            ));
-        }
         config.seed ^= RandomState::new().hash_one(std::process::id());
         let client = HttpClient::new(ClusterClient::with_pools(config, protocol)?);
-        let pools = Pools::new(&client)?;
+        let pools = Pools::new(&client, tls.is_some())?;
         Ok(Self {
             driver: Driver::new(client, pools, tls.map(Tls::from).unwrap_or_default()),
             prefix: Vec::new(),
@@ -134,6 +131,41 @@ impl Etcd {
     /// Fails the pending requests and watches of all clones, releases their locks and leases, and closes the connections.
     pub async fn close(&self) {
         self.driver.close().await;
+    }
+
+    /// Changes the password for all later logins. Without `user`, the user stays the same, and the present auth token
+    /// serves until etcd refuses it.
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] for a password without a user.
+    pub fn login(&self, user: Option<&str>, password: &str) -> Result<(), Error> {
+        self.driver.input(|client, now| client.login(user, password, now))
+    }
+
+    /// Returns a stream of the events from now on. They also go to `tracing`, with the target `quorate`.
+    pub fn events(&self) -> Events {
+        Events(self.driver.events.subscribe())
+    }
+
+    /// Returns the statistics.
+    pub fn stats(&self) -> Stats {
+        self.driver.stats()
+    }
+
+    /// Gives each call, commit and acquisition of this client and its clones a span and a duration, and reports their
+    /// statistics as `quorate.etcd.FIELD`.
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] if the client has telemetry already.
+    #[cfg(feature = "opentelemetry")]
+    pub fn instrument(&self, telemetry: crate::Telemetry) -> Result<(), Error> {
+        let driver = Arc::downgrade(&self.driver);
+        let stats = move || Some(driver.upgrade()?.stats().fields().collect());
+        let observer = telemetry.observe(spans::server_of(&self.driver), Arc::new(stats));
+        self.driver.observer.set(observer).map_err(|unused| {
+            unused.retire(std::iter::empty());
+            Error::InvalidArgument("the client has telemetry already")
+        })
     }
 
     // ---- requests
@@ -194,7 +226,7 @@ impl Etcd {
         let namespace = Namespace::new(&self.prefix);
         let outcome = self
             .driver
-            .result(|client, now| Ok(client.put_with_ttl(put, ttl_s, &namespace, now)));
+            .call(|client, now| client.put_with_ttl(put, ttl_s, &namespace, now));
         let Outcome::Response(Response::Put(response)) = outcome.await? else {
             return Err(mismatch());
         };
@@ -222,7 +254,7 @@ impl Etcd {
         let namespace = Namespace::new(&self.prefix);
         let outcome = self
             .driver
-            .result(|client, now| Ok(client.call(request, &namespace, now)))
+            .call(|client, now| client.call(request, &namespace, now))
             .await?;
         if let Outcome::Response(response) = outcome {
             Ok(response)
@@ -236,7 +268,7 @@ impl Etcd {
     pub async fn call(&self, path: &str, body: &str) -> Result<String, Error> {
         let outcome = self
             .driver
-            .result(|client, now| Ok(client.call_raw(path, body.into(), now)))
+            .call(|client, now| client.call_raw(path, body.into(), now))
             .await?;
         if let Outcome::Raw(response) = outcome {
             Ok(response)
@@ -269,13 +301,14 @@ impl Etcd {
                 None
             }
         };
-        let id = operation.next(started).await?;
+        let id = operation.acquire(started).await?;
         Ok(Lease { operation, id })
     }
 
     /// Acquires a lock, in one queue with `etcdctl lock`. If this process dies, it is released after `ttl_s` seconds.
     ///
-    /// The lock uses all keys below `name/`. The wait has no deadline, but fails if an outage outlasts its lease.
+    /// The lock uses all keys below `name/`. The wait has no deadline, but fails if an outage outlasts its lease, or if
+    /// the client has never reached etcd.
     /// Dropping the future leaves the queue.
     pub async fn lock(&self, name: impl AsRef<[u8]>, ttl_s: i64) -> Result<Lock, Error> {
         self.try_lock(name, ttl_s, Duration::MAX).await
@@ -318,16 +351,8 @@ impl Etcd {
         let mut worker = Worker::new(name.as_ref(), ttl_s, config).map_err(invalid)?;
         worker.claim(holders::unix_ms(), self.now());
         let operation = self.start(worker)?;
-        operation.next(is_acquired).await?;
-        let number = |recipe: &mut Client, _| {
-            if let Client::Worker(worker) = recipe {
-                worker.number()
-            } else {
-                None
-            }
-        };
-        let number = operation.update(number)?.ok_or(Error::Closed)?;
-        Ok(IdWorker { operation, number })
+        operation.acquire(is_acquired).await?;
+        Ok(IdWorker { operation })
     }
 
     // ---- watches
@@ -398,10 +423,11 @@ impl Etcd {
 
     /// Runs a lock or a candidate until it is first in its queue, and returns its guard.
     async fn acquire(operation: Operation) -> Result<(Operation, Compare), Error> {
-        if let Err(error) = operation.next(is_acquired).await {
+        if let Err(error) = operation.acquire(is_acquired).await {
             // A program that ends now would leave its key in the queue.
-            if error == Error::Recipe(client::Failure::Locked) {
-                operation.stop().await;
+            if matches!(error.code(), "locked" | "key_without_lease" | "stale_token") {
+                // It has held nothing, so there is no loss to report.
+                let _ = operation.stop().await;
             }
             return Err(error);
         }

@@ -5,8 +5,8 @@ use std::io;
 use std::pin::pin;
 use std::task::Poll;
 
+use quorate::revision::cluster::Endpoint;
 use quorate::revision::defaults::TCP_KEEPALIVE_MS;
-use quorate_http2::client::Endpoint;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::lookup_host;
 use tokio::sync::mpsc::UnboundedReceiver;
@@ -35,11 +35,11 @@ pub(super) async fn open(
     let first = first_address as usize % addresses.len().max(1);
     addresses.rotate_left(first);
     let stream = connect_to(&addresses, ADDRESSES_MS, TCP_KEEPALIVE_MS).await?;
-    if !endpoint.is_tls {
+    let Some(tls_name) = endpoint.tls_name else {
         return Ok(Box::new(stream));
-    }
+    };
     let tls = if is_http2 { tls.for_http2().await? } else { tls };
-    Ok(crate::tls::encrypt(stream, endpoint.host, tls).await?)
+    Ok(crate::tls::encrypt(stream, tls_name, tls).await?)
 }
 
 /// Reads and writes until the connection ends, and returns the cause.

@@ -80,9 +80,8 @@ impl Transaction {
             }
             let value = result?;
             transaction.update(Stm::commit)?;
-            transaction
-                .wait(|event| matches!(event, Output::Committed { .. }))
-                .await?;
+            let commit = transaction.wait(|event| matches!(event, Output::Committed { .. }));
+            operation.traced(commit).await?;
             if !transaction.has_conflict() {
                 return Ok(value);
             }

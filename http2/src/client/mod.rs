@@ -1,14 +1,13 @@
 //! The connections of an etcd client, without sockets. They turn its requests into HTTP/1.1 or HTTP/2.
 
 mod connection;
-mod endpoint;
 mod exchange;
+mod request;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use connection::Connection;
-pub use endpoint::Endpoint;
-use quorate::revision::cluster::{self, Error, OperationId, Outcome};
+use quorate::revision::cluster::{self, Endpoint, Error, OperationId, Outcome};
 use quorate::revision::defaults::IDLE_MS;
 use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
 
@@ -16,7 +15,6 @@ use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
 const USUAL_STREAMS: usize = 100;
 
 /// An action or an event for the driver. Handle outputs in order.
-#[derive(Debug)]
 pub enum Output {
     /// Open a connection, and call [`Pools::connected`] or [`Pools::failed`].
     Connect {
@@ -62,14 +60,13 @@ struct Link {
 }
 
 impl Pools {
-    /// Creates empty pools.
+    /// Creates empty pools. `has_tls_settings` is whether the user has given the driver any.
     ///
     /// # Errors
-    /// [`Error::InvalidArgument`] if one of the client's endpoints is no URL.
-    pub fn new(client: &HttpClient) -> Result<Self, Error> {
-        let urls = client.client().config().endpoints.iter();
+    /// Those of [`parse_endpoints`](cluster::Config::parse_endpoints).
+    pub fn new(client: &HttpClient, has_tls_settings: bool) -> Result<Self, Error> {
         Ok(Self {
-            endpoints: urls.map(|url| Endpoint::parse(url)).collect::<Result<_, _>>()?,
+            endpoints: client.client().config().parse_endpoints(has_tls_settings)?,
             links: BTreeMap::new(),
             last_link: 0,
             active: BTreeSet::new(),
@@ -170,7 +167,8 @@ impl Pools {
             Err(capacity) => (self.last_link + 1, self.open(&request, capacity, now)),
         };
         let stream = request.stream;
-        match self.endpoint(request.member).address(request) {
+        let endpoint = self.endpoint(request.member);
+        match request::address(request, endpoint) {
             Ok(request) => self.activate(link)?.send(stream, request, client, now),
             Err(error) => client.failed(stream, HttpFailure::NotSent, &error.to_string(), now),
         }
@@ -227,6 +225,20 @@ impl Pools {
             None => {}
         }
         (!bytes.is_empty()).then_some(Output::Send(id, bytes))
+    }
+}
+
+/// Omits the bytes to send, which can hold a password.
+impl std::fmt::Debug for Output {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Connect { link, member, .. } => write!(f, "Connect {{ link: {link}, member: {member}, .. }}"),
+            Self::Send(link, bytes) => write!(f, "Send({link}, {} bytes)", bytes.len()),
+            Self::Close(link) => write!(f, "Close({link})"),
+            Self::Done(id, result) => write!(f, "Done({id}, {result:?})"),
+            Self::Ready(id) => write!(f, "Ready({id})"),
+            Self::Closed => f.write_str("Closed"),
+        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! Translation of the machines' addresses in replies to guests, and in their commands. Only this boundary knows the
 //! real ports. A run depends on them only if a command names one, and then its script has them.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -15,9 +14,6 @@ const LOOPBACK: &str = "127.0.0.1";
 const SIMULATED_PORTS: [&str; 2] = ["6379", "26379"];
 /// Every command that can contain a machine's address has one of these words.
 const ADDRESS_WORDS: [&[u8]; 4] = [b"replicaof", b"slaveof", b"failover", b"laddr"];
-/// The most bytes of such a word that can end a write.
-const MAX_PARTIAL_WORD: usize = 8;
-
 /// Returns whether the reply to a server's command can contain a machine's address.
 pub(super) fn names_machines(command: &str) -> bool {
     match command {
@@ -147,8 +143,6 @@ impl Ports {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecordedPorts {
     pub(crate) ports: Vec<u16>,
-    /// The last bytes of each connection whose latest write ended inside a line.
-    partial_words: BTreeMap<u64, Vec<u8>>,
 }
 
 impl RecordedPorts {
@@ -181,21 +175,15 @@ impl RecordedPorts {
         let port: u16 = port.parse().ok()?;
         Some(self.ports.iter().position(|known| *known == port)? as u64 + 1)
     }
+}
 
-    /// Returns whether a write completes one of [`ADDRESS_WORDS`].
-    pub(crate) fn may_name_port(&mut self, link: u64, bytes: &[u8]) -> bool {
-        let joined = self.partial_words.remove(&link).map(|before| [&before, bytes].concat());
-        let bytes = joined.as_deref().unwrap_or(bytes);
-        if !bytes.ends_with(b"\n") {
-            let tail = &bytes[bytes.len().saturating_sub(MAX_PARTIAL_WORD)..];
-            self.partial_words.insert(link, tail.into());
-        }
-        let occurs = |word: &&[u8]| {
-            let mut candidates = bytes.windows(word.len()).filter(|part| part[0] | 0x20 == word[0]);
-            candidates.any(|part| part.eq_ignore_ascii_case(word))
-        };
-        ADDRESS_WORDS.iter().any(occurs)
-    }
+/// Returns whether a guest's requests have one of [`ADDRESS_WORDS`].
+pub(crate) fn may_name_port(bytes: &[u8]) -> bool {
+    let occurs = |word: &&[u8]| {
+        let mut candidates = bytes.windows(word.len()).filter(|part| part[0] | 0x20 == word[0]);
+        candidates.any(|part| part.eq_ignore_ascii_case(word))
+    };
+    ADDRESS_WORDS.iter().any(occurs)
 }
 
 fn is(word: &[u8], name: &str) -> bool {

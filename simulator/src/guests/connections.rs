@@ -17,6 +17,7 @@ use super::incident_steps::Incident;
 use super::journal::Journal;
 use super::redis::RedisConnection;
 use super::schedule::Schedule;
+use super::secrets::Secrets;
 use super::sockets::Sockets;
 use super::system::System;
 use super::targets::{Purpose, Target, WINDOW};
@@ -80,6 +81,7 @@ pub(crate) struct Shared {
     pub(crate) outputs: Option<VecDeque<GuestOutput>>,
     pub(crate) ports: Ports,
     pub(crate) recorded_ports: RecordedPorts,
+    pub(crate) secrets: Secrets,
     pub(crate) journal: Journal,
     /// The time until which the guests count as waiting, even if no reply is pending.
     pub(crate) busy_until: Time,
@@ -263,6 +265,19 @@ impl Guests {
             GuestSetting::MasterName(name) => self.shared.master_name = Some(name.clone()),
             GuestSetting::Ports(ports) => self.shared.recorded_ports.ports.clone_from(ports),
             _ => {}
+        }
+    }
+
+    /// Returns the bytes to record for a guest's write: whole requests, with stand-ins for their passwords.
+    pub(crate) fn filter(&mut self, number: u64, bytes: &[u8]) -> Vec<u8> {
+        let secrets = &mut self.shared.secrets;
+        match self.connections.get_mut(&number) {
+            Some((_, Connection::Redis(connection))) => connection.filter.filter(bytes, secrets),
+            Some((_, Connection::Etcd(connection))) => connection.filter.filter(bytes, |password| {
+                crate::redis::text(&secrets.stand_in(password.as_bytes()))
+            }),
+            // Nothing reads these bytes, but the guest has acted.
+            None => bytes.iter().take(1).map(|_| b'-').collect(),
         }
     }
 

@@ -5,7 +5,7 @@ use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
 use alloc::vec::Vec;
 
-use quorate::revision::gateway::{About, Front, FrontOutput};
+use quorate::revision::gateway::{About, Front, FrontOutput, PasswordFilter};
 use quorate::revision::{Ask, Error, Reply, Request, RequestOp, Response, Served, WatchResponse};
 
 use super::activities::Ticket;
@@ -25,6 +25,7 @@ const NOT_IMPLEMENTED: u16 = 501;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct EtcdConnection {
+    pub(super) filter: PasswordFilter,
     pub(super) front: Front,
     /// The pending requests by simulated stream ID.
     calls: BTreeMap<u64, Call>,

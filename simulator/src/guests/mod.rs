@@ -4,7 +4,7 @@
 //! It may import `base`, `scene` and the kinds of world. The methods that a listener calls are in `world::serving`.
 
 pub(crate) mod activities;
-mod addresses;
+pub(crate) mod addresses;
 mod configure;
 pub(crate) mod connections;
 mod etcd;
@@ -13,7 +13,9 @@ pub(crate) mod journal;
 mod master_name;
 mod redis;
 mod redis_usage;
+mod request_filter;
 pub(crate) mod schedule;
+pub(crate) mod secrets;
 mod sockets;
 pub(crate) mod system;
 pub(crate) mod targets;

@@ -13,6 +13,7 @@ use super::connections::{GuestContext, GuestOutput, network_id};
 use super::journal::Request;
 use super::master_name;
 use super::redis_usage::{self, Tickets, Usage, error_code, purpose_of};
+use super::request_filter::RequestFilter;
 use super::targets::Purpose;
 use crate::base::network::Address;
 use crate::redis::limits::is_limit_error;
@@ -22,6 +23,7 @@ use crate::scene::action::guest::GuestAction;
 
 #[derive(Clone, Debug)]
 pub(super) struct RedisConnection {
+    pub(super) filter: RequestFilter,
     requests: RequestDecoder,
     protocol: Protocol,
     sent: u64,
@@ -40,6 +42,8 @@ struct PendingCommand {
     name: &'static str,
     blocks: bool,
     names_machines: bool,
+    /// Whether its reply may have the stand-in for a password.
+    names_secrets: bool,
     switches_to: Option<Protocol>,
     selects: Option<u8>,
     /// Whether it is a write command, a script, or the `EXEC` of a transaction.
@@ -51,6 +55,7 @@ struct PendingCommand {
 impl RedisConnection {
     pub(crate) fn new() -> Self {
         Self {
+            filter: RequestFilter::default(),
             requests: RequestDecoder::default(),
             protocol: Protocol::Resp2,
             sent: 0,
@@ -95,6 +100,7 @@ impl RedisConnection {
         guest.shared.recorded_ports.translate(name, &mut argv);
         let mut pending = PendingCommand {
             names_machines: names_machines(name),
+            names_secrets: false,
             name,
             blocks: name != "wait"
                 && (!name.starts_with("xread") || argv.iter().any(|word| word.eq_ignore_ascii_case(b"block")))
@@ -121,7 +127,6 @@ impl RedisConnection {
         if pending.blocks && self.transaction.is_none() {
             pending.tickets.open_listeners(self.sent, guest);
         }
-        self.pending.push_back(pending);
         let mut commands = Vec::from([argv.clone()]);
         match (name, &mut self.transaction) {
             ("multi", _) => self.transaction = Some(commands.clone()),
@@ -129,6 +134,8 @@ impl RedisConnection {
             (_, Some(queued)) => queued.push(argv.clone()),
             _ => {}
         }
+        pending.names_secrets = commands.iter().any(|argv| guest.shared.secrets.may_be_in_reply(argv));
+        self.pending.push_back(pending);
         if is_sentinel(guest)
             && let Some(name) = guest.shared.master_name.as_ref()
         {
@@ -225,7 +232,12 @@ impl RedisConnection {
             }
             guest.effects.facts.redis.push(Fact::Acknowledged(write));
         }
-        self.emit_value(value, pending.names_machines || redirect.is_some(), guest);
+        let revealed = pending.names_secrets.then(|| guest.shared.secrets.reveal(value));
+        self.emit_value(
+            revealed.as_ref().unwrap_or(value),
+            pending.names_machines || redirect.is_some(),
+            guest,
+        );
     }
 
     fn emit_value(&self, value: &Value, names_machines: bool, guest: &mut GuestContext<'_>) {

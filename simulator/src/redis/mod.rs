@@ -42,7 +42,7 @@ use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 #[cfg(feature = "all-kinds")]
 pub(crate) use server::Interruption;
-pub(crate) use server::{Condition, Redis, Settings, Subscription, User, role_name};
+pub(crate) use server::{Condition, Redis, Settings, Subscription, User, password_digest, role_name};
 #[cfg(feature = "all-kinds")]
 pub(crate) use stale_master::missed_writes;
 pub(crate) use tracker::{WriteTracker, server};

@@ -308,6 +308,8 @@ impl World {
             self.recorder.restore_future(position, future);
             return result;
         }
+        #[cfg(feature = "all-kinds")]
+        self.adopt_secrets(&action);
         self.discard_future();
         self.actions.push(Done {
             at: self.engine.now,
@@ -322,13 +324,22 @@ impl World {
         result
     }
 
-    /// Parses an action, such as `crash 3`, and [applies](Self::apply) it.
+    /// Parses an action, such as `crash 3`, and [applies](Self::apply) it, with a stand-in for each password.
     ///
     /// # Errors
     /// [`Error::InvalidAction`] if the text cannot be parsed, and the errors of [`apply`](Self::apply).
     pub fn act(&mut self, action: &str) -> Result<(), Error> {
-        let action = Action::parse(self.kind(), action).map_err(Error::InvalidAction)?;
-        self.apply(action)
+        match Action::parse(self.kind(), action).map_err(Error::InvalidAction)? {
+            #[cfg(feature = "all-kinds")]
+            Action::Guest(link, crate::scene::action::guest::GuestAction::Write(bytes)) => self.write(link, &bytes),
+            #[cfg(feature = "all-kinds")]
+            mut action => {
+                self.hide_secrets(&mut action);
+                self.apply(action)
+            }
+            #[cfg(not(feature = "all-kinds"))]
+            action => self.apply(action),
+        }
     }
 
     /// Returns the actions applied up to the current moment.

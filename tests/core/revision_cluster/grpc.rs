@@ -4,12 +4,12 @@ use std::assert_matches;
 use std::collections::BTreeMap;
 
 use quorate::revision::client::{Output as Event, Session, SessionConfig, TrackerConfig, WatchTracker};
-use quorate::revision::cluster::{ClusterClient, Config, Log, Output, Protocol};
+use quorate::revision::cluster::{ClusterClient, Config, Output, Protocol};
 use quorate::revision::gateway::grpc::{Frame, FrameDecoder};
 use quorate::revision::gateway::{self, Gateway, HttpClient, HttpFailure, HttpRequest};
 use quorate::revision::{self, Namespace, PutRequest, Request, Store};
 
-use super::{PUT, Reaction, Rig, get, put, tracker, with_login};
+use super::{PUT, Reaction, Rig, get, log_of, put, tracker, with_login};
 
 const RANGE: &str = "/etcdserverpb.KV/Range";
 const GRPC_PUT: &str = "/etcdserverpb.KV/Put";
@@ -18,7 +18,7 @@ const KEEP_ALIVE: &str = "/etcdserverpb.Lease/LeaseKeepAlive";
 const PROGRESS_REQUEST: &[u8] = b"\0\0\0\0\x02\x1a\0";
 
 fn has_logged(http: &mut HttpClient, text: &str) -> bool {
-    matches!(http.client_mut().take_log(), Some(Log::Info(line)) if line.contains(text))
+    log_of(http).iter().any(|line| line.contains(text))
 }
 
 fn automatic(change: impl FnOnce(&mut Config)) -> HttpClient {
@@ -55,7 +55,7 @@ fn an_endpoint_without_grpc_gets_json_and_that_is_logged() {
         let checks = usize::from(!matches!(refusal, Reaction::Ignore));
         let grpc = rig.sent.iter().filter(|it| it.is_grpc).count();
         assert_eq!((grpc, rig.count(RANGE), rig.count(PUT)), (checks, checks, 1));
-        assert_eq!(rig.http.client_mut().take_log(), None);
+        assert!(!has_logged(&mut rig.http, "using"));
     }
 }
 
@@ -64,7 +64,7 @@ fn a_working_gateway_is_logged_without_advice_about_the_address() {
     let mut rig = without_grpc(Reaction::Fail(HttpFailure::Lost));
     assert!(rig.call(put()).0.is_ok());
     let line = "a: using the JSON gateway, because gRPC fails: broken";
-    assert_eq!(rig.http.client_mut().take_log(), Some(Log::Info(line.into())));
+    assert_eq!(rig.log().last(), Some(&format!("etcd {line}")));
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn an_outage_of_the_whole_server_is_not_logged_as_a_failure_of_grpc() {
     rig.run(1_500);
     assert!(rig.results[&id].is_ok());
     let line = "a: using the JSON gateway, because gRPC has not answered";
-    assert_eq!(rig.http.client_mut().take_log(), Some(Log::Info(line.into())));
+    assert_eq!(rig.log().last(), Some(&format!("etcd {line}")));
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn checks_of_grpc_back_off_and_disturb_neither_a_json_watch_nor_the_login() {
         rig.http = automatic(with_login);
         let watch = rig.start(tracker());
         rig.run(2_500);
-        assert!(rig.http.client().is_live(watch, rig.now));
+        assert!(rig.http.client_mut().is_live(watch, rig.now));
         rig.run(100_000);
         assert_eq!((rig.count("/v3/watch"), rig.count(super::LOGIN)), (1, 1));
         rig.sent.clear();
@@ -549,7 +549,7 @@ fn a_slow_reader_s_watch_is_cancelled_while_another_on_its_stream_goes_on() {
     rig.watched_bytes = 0;
     rig.put_value("large", vec![0; 1 << 20]);
     assert!(rig.watched_bytes < 1 << 20, "the server still has the paused watch");
-    assert!(rig.http.client().is_live(other, rig.now));
+    assert!(rig.http.client_mut().is_live(other, rig.now));
     rig.put("small");
     assert_eq!(rig.changes(other), ["small"]);
     assert_eq!(rig.changes(slow).len(), 16);
@@ -615,16 +615,23 @@ fn a_watch_that_has_missed_a_change_is_not_live_until_it_gets_an_event() {
     let mut rig = Streams::new(Server::MuteProxy);
     let watch = rig.watch("k");
     rig.run(100_000);
-    assert!(rig.http.client().is_live(watch, rig.now));
+    assert!(
+        !rig.http.client_mut().is_live(watch, rig.now),
+        "nothing has shown it for 40 s"
+    );
+    for _ in 0..100 {
+        rig.run(3_000);
+        assert!(rig.http.client_mut().is_live(watch, rig.now), "at {}", rig.now);
+    }
     rig.put("k");
-    rig.run(60_000);
+    rig.run(4_000);
     for _ in 0..300 {
-        assert!(!rig.http.client().is_live(watch, rig.now), "at {}", rig.now);
+        assert!(!rig.http.client_mut().is_live(watch, rig.now), "at {}", rig.now);
         rig.run(1_000);
     }
     assert_eq!(rig.changes(watch), ["k"]);
     rig.notify(3, 3);
-    assert!(rig.http.client().is_live(watch, rig.now));
+    assert!(rig.http.client_mut().is_live(watch, rig.now));
 }
 
 #[test]
@@ -707,7 +714,7 @@ fn watches_take_no_json_connections_after_one_slow_or_failed_check() {
         rig.open(check.unwrap());
         rig.server = Server::Slow(1_500);
         rig.run(2_000);
-        assert!(rig.http.client().is_live(watch, rig.now));
+        assert!(rig.http.client_mut().is_live(watch, rig.now));
         assert_eq!((rig.count("/v3/watch"), rig.count(WATCH)), (0, 1), "{server:?}");
     }
 }
@@ -725,7 +732,8 @@ fn a_broken_gateway_is_not_blamed_on_a_member_with_slow_grpc() {
             rig.gateway_error = Some(error);
             rig.put("k");
             rig.run(5_000);
-            assert_eq!((rig.count(GRPC_PUT), rig.http.client_mut().take_log()), (1, None));
+            assert!(!has_logged(&mut rig.http, "using"));
+            assert_eq!(rig.count(GRPC_PUT), 1);
         }
     }
 }

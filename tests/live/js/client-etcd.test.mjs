@@ -90,7 +90,7 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
     const lock = await etcd.lock("blocked", { ttlS: 4 });
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_000);
     assert.equal(lock.isHeld, false);
-    await lock.release();
+    await assert.rejects(lock.release(), { code: "session_expired" });
   });
 
   test("a response that is not JSON is a RevisionError", async () => {
@@ -143,7 +143,7 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
     const reason = await lock.lost;
     assert.ok(reason instanceof RevisionError);
     assert.deepEqual([reason.code, lock.isHeld], ["session_expired", false]);
-    await lock.release();
+    await assert.rejects(lock.release(), { code: "session_expired" });
   });
 
   test("leaders and watches", async () => {

@@ -7,7 +7,6 @@ import net from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { Client } from "quorate/client";
 import { ArgumentError, connect } from "quorate/node";
 import { freePort, until } from "./cluster-net.mjs";
 import { scriptedServer } from "./scripted-server.mjs";
@@ -136,11 +135,9 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       assert.equal(await second, "NEW");
     });
 
-    test("the machine builds them only while the channel has a subscriber, even a late one", async (t) => {
-      const levels = t.mock.method(Client.prototype, "setEventLevel");
+    test("reach a late subscriber of the channel", async (t) => {
       const redis = open(t, server.url);
       await redis.call("PING");
-      assert.equal(levels.mock.callCount(), 0);
       const published = [];
       const subscriber = (message) => published.push(message);
       const id = await redis.call("CLIENT", "ID");
@@ -151,10 +148,6 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       await redis.call("PING");
       assert.equal(published[0].client, redis);
       assert.equal(published[0].event.kind, "disconnect");
-      assert.deepEqual(
-        levels.mock.calls.map((call) => call.arguments[0]),
-        ["debug", undefined],
-      );
     });
 
     test("a listener may throw, reject or call the client", async (t) => {

@@ -7,6 +7,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { after, before, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { Etcd } from "quorate/etcd";
+import { Servers as Simulated } from "quorate/testing";
 import { freePort } from "./cluster-net.mjs";
 import { Servers, failureOf, open, skip } from "./servers.mjs";
 
@@ -229,4 +231,30 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
       warnings.mock.calls.some(({ arguments: [, warning] }) => warning?.message === "telemetry failed: broken"),
     );
   });
+});
+
+test("an etcd client has spans and statistics", async (t) => {
+  const sdk = startSdk(t);
+  const servers = await Simulated.start("etcd");
+  const etcd = new Etcd(servers.url, { telemetry: sdk.telemetry });
+  t.after(() => etcd.close().then(() => servers.close()));
+  const lock = await etcd.lock("secret");
+  await etcd.namespace("secret/").put("secret", "secret");
+  await assert.rejects(etcd.put("secret", "secret", { lease: 5n }));
+  assert.equal((await sdk.metrics())["quorate.etcd.leases"].dataPoints[0].value, 1);
+  await lock.release();
+  const spans = sdk.spans().map(({ name, attributes }) => ({ name, ...attributes }));
+  assert.deepEqual(
+    spans.map((span) => [span.name, span[names.ATTR_ERROR_TYPE]]),
+    [
+      ["Lock", undefined],
+      ["Put", undefined],
+      ["Put", "lease_not_found"],
+    ],
+  );
+  assert.deepEqual(
+    [spans[1][names.ATTR_DB_SYSTEM_NAME], spans[1][names.ATTR_NETWORK_PEER_PORT]],
+    ["etcd", servers.port],
+  );
+  assert.doesNotMatch(JSON.stringify(spans), /secret/u);
 });

@@ -8,6 +8,7 @@ import http2 from "node:http2";
 import { connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { Etcd } from "quorate/etcd";
 import { Etcd as Server, isMissing } from "./etcd.mjs";
@@ -131,6 +132,22 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
       assert.equal(puts, sent);
     });
   }
+
+  test("sends a write that a graceful stop has kept from leaving", async (t) => {
+    let socket;
+    const proxy = createServer((near) =>
+      pipeline((socket = near), connect(port(), "127.0.0.1"), near, () => undefined),
+    );
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    t.after(() => proxy.close());
+    const etcd = client(t, `http://127.0.0.1:${proxy.address().port}`);
+    await etcd.get("graceful");
+    await sleep(100);
+    // gRPC's first GOAWAY allows every stream. Node reads it before it writes the next call.
+    socket.write(Buffer.from("0000080700000000007fffffff00000000", "hex"));
+    await etcd.put("graceful", "1");
+    assert.equal((await etcd.getPrefix("graceful"))[0].version, 1);
+  });
 
   test("tries a lock", async (t) => {
     const etcd = client(t);

@@ -152,13 +152,20 @@ def test_a_forked_child_has_its_own_connections_and_leaves_the_lock(url):
     program = """if True:
         import os, sys
         from quorate.blocking import Etcd
+        from quorate.revision import RevisionError
 
         with Etcd(sys.argv[1]) as etcd, etcd.lock("forked") as lock:
             if os.fork():
                 os.wait()
+            else:
+                for name in ("token", "condition"):
+                    try:
+                        getattr(lock, name)
+                    except RevisionError as error:
+                        print(error.code)
             print(lock.is_held, len(etcd.get_prefix("forked/")), flush=True)"""
     ran = subprocess.run([sys.executable, "-Wignore", "-c", program, url], capture_output=True, text=True, timeout=60)
-    assert (ran.stdout, ran.stderr) == ("False 1\nTrue 1\n", "")
+    assert (ran.stdout, ran.stderr) == ("closed\nclosed\nFalse 1\nTrue 1\n", "")
 
 
 @contextmanager

@@ -25,6 +25,8 @@ from opentelemetry.trace import SpanKind, StatusCode
 from quorate import aio, blocking, telemetry
 from quorate.client import ClientError, Stats
 from quorate.resp import ReplyError
+from quorate.revision import RevisionError
+from quorate.testing import Servers
 from sentinels import NAME, Sentinel, eventually, free_port
 
 
@@ -187,3 +189,23 @@ def test_clients_that_are_dropped_between_collections_are_counted(server, sdk):
     # After a slow call, the I/O thread holds the socket for a moment. Its warning would reach a later test.
     eventually("both are collected", lambda: gc.collect() >= 0 and info(server, "connected_clients") == "1")
     assert [point.value for point in sdk.metrics()["quorate.client.replies"].data.data_points] == [2]
+
+
+def test_etcd_spans_and_statistics(sdk):
+    with Servers("etcd") as servers, blocking.Etcd(servers.url) as etcd:
+        telemetry.instrument(etcd, tracer_provider=sdk.tracers, meter_provider=sdk.meters)
+        with etcd.lock("secret"):
+            etcd.namespace("secret/").put("secret", "secret")
+            with pytest.raises(RevisionError):
+                etcd.put("secret", "secret", lease=5)
+            assert [point.value for point in sdk.metrics()["quorate.etcd.leases"].data.data_points] == [1]
+    assert [(span.name, span.attributes.get(ERROR_TYPE)) for span in sdk.spans()] == [
+        ("Lock", None),
+        ("Put", None),
+        ("Put", "lease_not_found"),
+    ]
+    assert (sdk.spans()[1].attributes[db.DB_SYSTEM_NAME], sdk.spans()[1].attributes[NETWORK_PEER_PORT]) == (
+        "etcd",
+        servers.port,
+    )
+    assert not any("secret" in span.to_json() for span in sdk.spans())

@@ -199,6 +199,8 @@ def grpc_proxy(server, tmp_path):
     with subprocess.Popen(
         ["etcd", "grpc-proxy", "start", *options, f"--data-dir={tmp_path}"], stderr=subprocess.DEVNULL
     ) as proxy:
+        command = ["etcdctl", "--endpoints", address, "get", "k"]
+        eventually("the proxy serves", lambda: subprocess.run(command, capture_output=True, check=False).returncode == 0)
         yield f"http://{address}"
         proxy.kill()
 

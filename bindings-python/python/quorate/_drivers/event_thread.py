@@ -8,11 +8,12 @@ import os
 import sys
 import time
 from collections import deque
+from collections.abc import Callable
+from typing import Any
 
-from .._records.client import Event
 from .base import CLEANUP_SECONDS
 from .connection import start_thread
-from .events import Listener
+from .events import AnyEvent, Logged
 
 _MAX_QUEUED = 10_000
 
@@ -24,12 +25,12 @@ class EventThread:
 
     def __init__(self) -> None:
         self._process = os.getpid()
-        self._queue: deque[tuple[Event, list[Listener]]] = deque(maxlen=_MAX_QUEUED)
+        self._queue: deque[tuple[Logged, list[Callable[[Any], object]]]] = deque(maxlen=_MAX_QUEUED)
         # At most one entry, under the key 0: `setdefault` acquires and records the thread in one step.
         self._thread: dict[int, int] = {}
-        self._current: Event | None = None
+        self._current: Logged | None = None
 
-    def publish(self, event: Event, receivers: list[Listener]) -> None:
+    def publish(self, event: AnyEvent, receivers: list[Callable[[AnyEvent], object]]) -> None:
         # A log handler that writes to an unreachable server would otherwise cause its own event forever.
         if event == self._current and self._is_this_thread():
             return
@@ -63,7 +64,7 @@ class EventThread:
                 _running.discard(self)
                 del self._thread[0]
 
-    def _deliver(self, event: Event, receivers: list[Listener]) -> None:
+    def _deliver(self, event: AnyEvent, receivers: list[Callable[[AnyEvent], object]]) -> None:
         self._current = event
         for receiver in receivers:
             try:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable
-from typing import TypeAlias
+from typing import Generic, Protocol, TypeAlias, TypeVar
 
 from .._errors import ClientError
 from .._records.client import Event, EventLevel
@@ -20,20 +20,33 @@ _logger = logging.getLogger("quorate")
 _logger.addHandler(logging.NullHandler())
 
 
-class Listeners:
+class Logged(Protocol):
+    """An event of any client."""
+
+    @property
+    def level(self) -> EventLevel: ...
+
+    @property
+    def message(self) -> str: ...
+
+
+AnyEvent = TypeVar("AnyEvent", bound=Logged)
+
+
+class Listeners(Generic[AnyEvent]):
     """A client's listeners. Any thread may change them."""
 
     def __init__(self) -> None:
-        self._levels: dict[Listener, int] = {}
+        self._levels: dict[Callable[[AnyEvent], object], int] = {}
 
-    def add(self, listener: Listener, level: EventLevel) -> None:
+    def add(self, listener: Callable[[AnyEvent], object], level: EventLevel) -> None:
         if not callable(listener) or is_async(listener):
             raise TypeError(f"a listener must be a function that is not async, not {listener!r}")
         if level not in _LEVELS:
             raise ClientError(f'expected "debug", "info" or "warning", found {level!r}', "invalid_argument")
         self._levels[listener] = _LEVELS[level]
 
-    def remove(self, listener: Listener) -> None:
+    def remove(self, listener: Callable[[AnyEvent], object]) -> None:
         if self._levels.pop(listener, None) is None:
             raise ClientError(f"{listener!r} is not a listener of this client", "invalid_argument")
 
@@ -46,14 +59,14 @@ class Listeners:
             return None if lowest > logging.WARNING else "warning"
         return "info" if lowest > logging.DEBUG else "debug"
 
-    def receivers(self, event: Event) -> list[Listener]:
+    def receivers(self, event: AnyEvent) -> list[Callable[[AnyEvent], object]]:
         """Returns the functions to call with an event. They run the user's code, so a driver must not call them itself."""
         level = _LEVELS[event.level]
         listeners = [listener for listener, lowest in self._levels.copy().items() if lowest <= level]
         return [_log, *listeners] if _lowest_log_level() <= level else listeners
 
 
-def _log(event: Event) -> None:
+def _log(event: Logged) -> None:
     _logger.log(_LEVELS[event.level], event.message, extra={"event": event})
 
 

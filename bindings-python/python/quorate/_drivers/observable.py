@@ -47,7 +47,7 @@ class Tracer(Protocol):
 class Observable(ABC):
     """A base of both ``Redis`` classes."""
 
-    _last_stats: list[Stats] | None = None
+    _last_stats: list[Any] | None = None
     """The place where its metrics find its statistics after it was dropped."""
 
     def __init__(self, settings: Settings) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from .._lazy import keep_first_copy
@@ -16,7 +16,7 @@ class Write:
     """Write all of these parts to a connection, in order."""
 
     link: int
-    parts: Parts
+    parts: Parts = field(repr=False)
 
 
 keep_first_copy(__name__)

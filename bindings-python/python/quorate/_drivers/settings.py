@@ -7,7 +7,7 @@ import ssl
 from .._credentials import Credentials
 from .._errors import ClientError
 from .._quorate import RedisClient
-from .._records.client import Connect
+from .._records.client import Connect, Event
 from . import sockets
 from .endpoint import AddressMap, Endpoint
 from .events import Listeners
@@ -35,7 +35,7 @@ class Settings:
         self.encoding = encoding
         self.provider = provider
         self.address_map = address_map
-        self.listeners = Listeners()
+        self.listeners = Listeners[Event]()
         self.username: str | None = None
         """The last user that `set_login` or the provider has named."""
         self.refuses_calls = False

@@ -22,6 +22,10 @@ class Tls:
         self.error: ssl.SSLError | None = None
         self._session = context.wrap_bio(self.incoming, self.outgoing, server_hostname=host)
 
+    def change_context(self, context: ssl.SSLContext) -> None:
+        """Takes the certificates, the authorities and the ciphers from another context. Call this before the handshake."""
+        self._session.context = context
+
     def continue_handshake(self) -> None:
         try:
             self._session.do_handshake()

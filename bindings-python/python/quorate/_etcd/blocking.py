@@ -17,6 +17,7 @@ from . import client, transaction
 from .blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
 from .defaults import DEFAULT_TTL_S
 from .loop_thread import LoopThread
+from .reports import Event, Stats
 
 _Result = TypeVar("_Result")
 
@@ -25,7 +26,7 @@ class Etcd:
     """A client of etcd for code without async. It has the arguments, methods and errors of `quorate.aio.Etcd`.
 
     Create one for the whole program; all threads and signal handlers may share it. Its own thread keeps leases alive,
-    whatever the holder does. A forked child gets its own connections, and leaves its parent's locks and watches alone.
+    whatever the holder does. A forked child gets its own connections, and cannot use its parent's locks, workers and watches.
     """
 
     def __init__(
@@ -34,11 +35,14 @@ class Etcd:
         user: str | None = None,
         password: str = "",
         tls: ssl.SSLContext | None = None,
+        tls_name: str | None = None,
         timeout: float = 10.0,
         protocol: Literal["auto", "json", "grpc"] = "auto",
     ) -> None:
         """It connects, and starts its thread, when it is first used."""
-        self._etcd = client.Etcd(*endpoints, user=user, password=password, tls=tls, timeout=timeout, protocol=protocol)
+        self._etcd = client.Etcd(
+            *endpoints, user=user, password=password, tls=tls, tls_name=tls_name, timeout=timeout, protocol=protocol
+        )
         self._threads: dict[int, LoopThread] = {}
 
     def namespace(self, prefix: str | bytes) -> Etcd:
@@ -53,7 +57,10 @@ class Etcd:
     def close(self) -> None:
         """Fails the pending requests and watches, releases the locks and leases, and ends the connections and the thread."""
         if not sys.is_finalizing():
+            self._etcd._drivers.start_closing()
             self._thread().stop()
+            if events := (self._etcd._drivers.observers.threads or {}).get(os.getpid()):
+                events.wait()
 
     def __enter__(self) -> Self:
         return self
@@ -64,6 +71,27 @@ class Etcd:
     def __getstate__(self) -> dict[str, Any]:
         """Copies and pickles have the settings, but no connections."""
         return vars(self) | {"_threads": {}}
+
+    def login(self, password: str, user: str | None = None) -> None:
+        """Changes the password for all later logins. Without `user`, the user stays the same."""
+        self._etcd._drivers.login(password, user)
+
+    def add_listener(
+        self, listener: Callable[[Event], object], *, level: Literal["debug", "info", "warning"] = "debug"
+    ) -> None:
+        """Calls `listener` with each `quorate.revision.cluster.Event` of `level` or above. Adding it again changes its level.
+
+        It runs on a thread of its own. It may use the client. Events also go to the logger ``quorate``.
+        """
+        self._etcd.add_listener(listener, level=level)
+
+    def remove_listener(self, listener: Callable[[Event], object]) -> None:
+        """Removes a listener. Raises `ClientError` (code ``invalid_argument``) if it was not added."""
+        self._etcd.remove_listener(listener)
+
+    def stats(self) -> Stats:
+        """Returns the statistics. Any thread may call this, also after the close. A forked child starts at zero."""
+        return self._etcd.stats()
 
     def get(self, key: Data) -> bytes | None:
         """Returns the value of a key, or `None` if it does not exist."""
@@ -137,8 +165,8 @@ class Etcd:
         """Acquires a `Lock`, and holds it until the ``with`` block ends. It is not reentrant.
 
         If this process dies, it is released after `ttl` seconds. The end of the block raises `RevisionError` (code
-        ``session_expired``) if `is_held` has turned false. If someone else revokes the lease or deletes the key, that can go
-        unnoticed for a third of `ttl`, so fence your writes with `Lock.condition` or `Lock.token`.
+        ``session_expired``) if the lock was lost. `is_held` can take a third of `ttl` to show that someone else has
+        revoked the lease or deleted the key, so fence your writes with `Lock.condition` or `Lock.token`.
         """
         with self._thread().enter(self._etcd.lock(name, ttl=ttl)) as held:
             yield Lock(held, self._thread())
@@ -173,4 +201,9 @@ class Etcd:
 
     def _thread(self) -> LoopThread:
         pid = os.getpid()
-        return self._threads.get(pid) or self._threads.setdefault(pid, LoopThread(self._etcd.close))
+        if pid not in self._threads:
+            # A slow listener must not hold up the keep-alives.
+            observers = self._etcd._drivers.observers
+            observers.threads = observers.threads or {}
+        # Racing callers may each start a thread. The spare one ends, and must leave the client open.
+        return self._threads.get(pid) or self._threads.setdefault(pid, LoopThread(self._etcd._drivers.close_current))

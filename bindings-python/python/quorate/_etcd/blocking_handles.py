@@ -100,15 +100,15 @@ class Leader(_Holder[holders.Leader]):
 
 
 class IdWorker(_Holder[holders.IdWorker]):
-    """A generator of Snowflake IDs whose worker number is leased from etcd, from `Etcd.worker`."""
+    """A generator of Snowflake IDs, from `Etcd.worker`. It leases its worker number, and claims one again if it loses that."""
 
     @property
-    def number(self) -> int:
-        """The worker number."""
+    def number(self) -> int | None:
+        """The worker number, or `None` while it has none."""
         return self._held.number
 
     def next_id(self) -> int:
-        """Returns the next ID. Raises `RevisionError` if the number is lost, or belongs to the parent process."""
+        """Returns the next ID. It waits and fails as in `quorate.aio.IdWorker`, and in a forked child with ``closed``."""
         return self._thread.run(self._held.next_id)
 
 
@@ -150,7 +150,7 @@ class Watch(Generic[_Item]):
 
     @property
     def is_live(self) -> bool:
-        """Whether it is established on a member that has a quorum. This is false within five seconds of a fault."""
+        """Whether it is known to be current. This is false within five seconds of a fault."""
         return self._cancel.alive and self._running.is_live
 
     def get(self, timeout: float | None = None) -> _Item:

@@ -6,7 +6,6 @@ import copy
 import json
 import math
 import ssl
-import warnings
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import replace
@@ -21,8 +20,8 @@ from .defaults import DEFAULT_TTL_S
 from .driver import Running
 from .drivers import Drivers as _Drivers  # Pickles use this name.
 from .holders import IdWorker, Leader, Lease, Lock, unix_ms
-from .http import Endpoint
 from .links import now_ms
+from .reports import Event, Stats
 from .transaction import Transaction, run_transaction
 from .watch import Watch
 
@@ -47,25 +46,26 @@ class Etcd:
         user: str | None = None,
         password: str = "",
         tls: ssl.SSLContext | None = None,
+        tls_name: str | None = None,
         timeout: float = 10.0,
         protocol: Literal["auto", "json", "grpc"] = "auto",
     ) -> None:
         """Pass `user` and `password` if etcd has authentication enabled.
 
-        `tls` replaces the default context for ``https``, for example to present a client certificate. `timeout` is the
-        time in seconds that a request may take, including its retries. By default the `protocol` is gRPC, or the JSON gateway
-        at an endpoint that does not speak gRPC.
+        `tls` replaces the default context, for example to present a client certificate. `tls_name` is the name or the
+        address that the members' certificates must have, by default the host of each URL. With either, all endpoints must
+        begin with ``https://``. `timeout` is the time in seconds that a request may take, including its retries. By default
+        the `protocol` is gRPC, or the JSON gateway at an endpoint that does not speak gRPC.
         """
-        members = [Endpoint.parse(url) for url in endpoints or ("http://localhost:2379",)]
+        for url in endpoints:
+            if not isinstance(url, str):
+                raise TypeError(f"pass each endpoint as its own string, found {type(url).__name__}")
         if tls and not isinstance(tls, ssl.SSLContext):
             raise TypeError(f"tls must be an ssl.SSLContext, found {type(tls).__name__}")
-        if tls and not any(member.is_tls for member in members):
-            warnings.warn("`tls` has no effect, because no endpoint begins with https://", stacklevel=2)
         if not 0 < timeout < math.inf:
             raise ValueError(f"timeout must be a positive number of seconds, found {timeout!r}")
-        self._drivers = _Drivers(
-            members, tls, {"user": user, "password": password, "timeout_ms": math.ceil(timeout * 1000)}, protocol
-        )
+        settings = {"user": user, "password": password, "timeout_ms": math.ceil(timeout * 1000), "tls_name": tls_name}
+        self._drivers = _Drivers(endpoints or ["http://localhost:2379"], tls or None, settings, protocol)
         self._namespace = b""
 
     def namespace(self, prefix: str | bytes) -> Etcd:
@@ -80,9 +80,9 @@ class Etcd:
     async def close(self) -> None:
         """Fails the pending requests and watches, releases the locks and leases, and closes the connections.
 
-        This applies to the current event loop.
+        The client stays closed, also on other event loops and after a fork.
         """
-        await self._drivers.current().close()
+        await self._drivers.close()
 
     async def __aenter__(self) -> Self:
         return self
@@ -91,6 +91,29 @@ class Etcd:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         await self.close()
+
+    # ---- operations
+
+    async def login(self, password: str, user: str | None = None) -> None:
+        """Changes the password for all later logins. Without `user`, the user stays the same."""
+        self._drivers.login(password, user)
+
+    def add_listener(
+        self, listener: Callable[[Event], object], *, level: Literal["debug", "info", "warning"] = "debug"
+    ) -> None:
+        """Calls `listener` with each `quorate.revision.cluster.Event` of `level` or above. Adding it again changes its level.
+
+        It is a callback of the event loop. It may use the client. Events also go to the logger ``quorate``.
+        """
+        self._drivers.observers.listeners.add(listener, level)
+
+    def remove_listener(self, listener: Callable[[Event], object]) -> None:
+        """Removes a listener. Raises `ClientError` (code ``invalid_argument``) if it was not added."""
+        self._drivers.observers.listeners.remove(listener)
+
+    def stats(self) -> Stats:
+        """Returns the statistics. Any thread may call this, also after the close. A forked child starts at zero."""
+        return self._drivers.stats()
 
     # ---- requests
 
@@ -128,7 +151,7 @@ class Etcd:
         if lease:
             raise ValueError("pass either ttl or lease")
         driver = self._drivers.current()
-        response = await driver.result(driver.machine.put_with_ttl(key, value, ttl, self._namespace, now=now_ms()))
+        response = await driver.call(driver.machine.put_with_ttl(key, value, ttl, self._namespace, now=now_ms()))
         return int(response.header.revision)
 
     async def delete(self, key: Data, *, prefix: bool = False) -> int:
@@ -145,7 +168,7 @@ class Etcd:
     async def request(self, request: Request) -> Any:
         """Sends any request of `quorate.revision`, such as a `RangeRequest` with a limit, and returns its response."""
         driver = self._drivers.current()
-        return await driver.result(driver.machine.call(request, self._namespace, now=now_ms()))
+        return await driver.call(driver.machine.call(request, self._namespace, now=now_ms()))
 
     async def call(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
         """Sends a request to any gateway path with a single response, such as ``/v3/maintenance/status``.
@@ -153,9 +176,7 @@ class Etcd:
         Returns the JSON response. Keys and values are base64-encoded in both.
         """
         driver = self._drivers.current()
-        response: dict[str, Any] = json.loads(
-            await driver.result(driver.machine.call_raw(path, json.dumps(body), now=now_ms()))
-        )
+        response: dict[str, Any] = json.loads(await driver.call(driver.machine.call_raw(path, json.dumps(body), now=now_ms())))
         return response
 
     async def stm(
@@ -182,23 +203,24 @@ class Etcd:
     async def lease(self, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[Lease]:
         """Grants a `Lease` of `ttl` seconds, keeps it alive, and revokes it when the ``async with`` block ends.
 
-        If `Lease.is_held` has turned false by then, a `RevisionError` (code ``session_expired``) is raised. A revocation by
-        someone else can go unnoticed for a third of `ttl`.
+        If it was lost by then, a `RevisionError` (code ``session_expired``) is raised.
         """
         session = Session(ttl)
         session.start(now=now_ms())
         async with self._start(session) as running:
-            yield Lease((await running.wait(revision.Started)).lease, running)
+            yield Lease((await running.acquire(revision.Started)).lease, running)
 
     @asynccontextmanager
     async def lock(self, name: Data, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[Lock]:
         """Acquires a `Lock`, and holds it until the ``async with`` block ends. It is compatible with ``etcdctl lock``.
 
         The lock uses all keys below ``name/``. If this process dies, it is released after `ttl` seconds. The wait has no
-        deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease.
+        deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease. A client that has
+        never reached etcd fails with ``unreachable``.
 
-        The end of the block raises that error too, if `Lock.is_held` has turned false. If someone else revokes the lease or
-        deletes the key, that can go unnoticed for a third of `ttl`, so fence your writes with `Lock.condition` or `Lock.token`.
+        The end of the block raises ``session_expired`` if the lock was lost. `Lock.is_held` can take a third of `ttl` to
+        show that someone else has revoked the lease or deleted the key, so fence your writes with `Lock.condition` or
+        `Lock.token`.
         """
         async with self._start(_queued(name, ttl)) as running:
             yield await _acquired(running)
@@ -222,8 +244,8 @@ class Etcd:
         election = Election(name, Session(ttl))
         election.campaign(value)
         async with self._start(election) as running:
-            elected = await running.wait(revision.Elected)
-            yield Leader(running.update(lambda election: election), elected.leader.rev, running)
+            elected = await running.acquire(revision.Elected)
+            yield Leader(running.recipe(), elected.leader.rev, running)
 
     @asynccontextmanager
     async def worker(
@@ -231,13 +253,13 @@ class Etcd:
     ) -> AsyncIterator[IdWorker]:
         """Claims the lowest free worker number under `name`, and generates IDs with it until the ``async with`` block ends.
 
-        `config` is the layout of the IDs. `ttl` and the loss of the number work as for `lock`.
+        `config` is the layout of the IDs. If this process dies, the number is free after `ttl` seconds.
         """
         worker = Worker(name, config, ttl_s=ttl)
         worker.claim(unix_ms(), now=now_ms())
         async with self._start(worker) as running:
-            await running.wait(revision.Held)
-            yield IdWorker(running.update(lambda worker: worker.number or 0), running)
+            await running.acquire(revision.Held)
+            yield IdWorker(running)
 
     # ---- watches
 
@@ -251,7 +273,8 @@ class Etcd:
         the net changes, and `relisted` set. With `prev_kv`, events include the previous value.
 
         With `start_revision`, it yields the changes from that revision on, in place of the current state. To resume, pass
-        the last item's revision plus one. Reading then raises `RevisionError` (code ``compacted``) if that item's is gone.
+        the last item's revision plus one. Reading then raises `RevisionError` (code ``compacted``) if that item's is gone,
+        with the oldest remaining one as `compact_revision`.
         """
         tracker = WatchTracker(key, prefix_end(key) if prefix else b"", prev_kv=prev_kv)
         if start_revision is not None:
@@ -279,8 +302,8 @@ def _queued(name: Data, ttl: int) -> Mutex:
 
 
 async def _acquired(running: Running[Mutex]) -> Lock:
-    held = await running.wait(revision.Held)
-    return Lock(running.update(lambda mutex: mutex), held.token, running)
+    held = await running.acquire(revision.Held)
+    return Lock(running.recipe(), held.token, running)
 
 
 def _check_number(name: str, value: float, least: int) -> None:

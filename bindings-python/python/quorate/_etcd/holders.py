@@ -12,16 +12,19 @@ from .._errors import IdNotDue, RevisionError
 from .._quorate import Election, Mutex, Session, Worker, to_json
 from .._records.revision import Compare, Data, Proclaimed, TxnRequest
 from .driver import Running
-from .links import now_ms
 
 
 class Lease:
     """A lease that is kept alive, from `Etcd.lease`."""
 
     def __init__(self, id: int, running: Running[Session]) -> None:
-        self._running = running
-        self.id = id
+        self._id, self._running = id, running
+
+    @property
+    def id(self) -> int:
         """The lease ID, for the `lease` argument of `Etcd.put`."""
+        self._running.check_process()
+        return self._id
 
     @property
     def is_held(self) -> bool:
@@ -41,9 +44,13 @@ class Lock:
     """
 
     def __init__(self, mutex: Mutex, token: int, running: Running[Mutex] | None = None) -> None:
-        self._mutex, self._running = mutex, running
-        self.token = token
+        self._mutex, self._token, self._running = mutex, token, running
+
+    @property
+    def token(self) -> int:
         """The fencing token, which is greater than that of every earlier holder."""
+        self._check_process()
+        return self._token
 
     @property
     def is_held(self) -> bool:
@@ -58,6 +65,7 @@ class Lock:
     @property
     def condition(self) -> Compare:
         """The comparison that this lock is still held, for `Etcd.txn` of the same namespace."""
+        self._check_process()
         return self._mutex.guard()
 
     @property
@@ -73,6 +81,10 @@ class Lock:
             raise TypeError("only a lock from Etcd.lock can wait for its loss")
         return await self._running.lost()
 
+    def _check_process(self) -> None:
+        if self._running:
+            self._running.check_process()
+
 
 class Leader:
     """The leadership of an election, from `Etcd.lead`. Like a `Lock`, it needs fencing."""
@@ -80,8 +92,13 @@ class Leader:
     def __init__(self, election: Election, token: int, driver: Running[Election]) -> None:
         self._election, self._running = election, driver
         self._proclaiming = asyncio.Lock()
-        self.token = token
+        self._token = token
+
+    @property
+    def token(self) -> int:
         """The fencing token, which is greater than that of every earlier leader."""
+        self._running.check_process()
+        return self._token
 
     @property
     def is_leader(self) -> bool:
@@ -91,6 +108,7 @@ class Leader:
     @property
     def condition(self) -> Compare:
         """The comparison that this candidate is still the leader, for `Etcd.txn` of the same namespace."""
+        self._running.check_process()
         return self._election.guard()
 
     async def proclaim(self, value: Data) -> None:
@@ -105,28 +123,37 @@ class Leader:
 
 
 class IdWorker:
-    """A generator of Snowflake IDs whose worker number is leased from etcd, from `Etcd.worker`."""
+    """A generator of Snowflake IDs, from `Etcd.worker`. It leases its worker number, and claims one again if it loses that."""
 
-    def __init__(self, number: int, running: Running[Worker]) -> None:
+    def __init__(self, running: Running[Worker]) -> None:
         self._running = running
-        self.number = number
-        """The worker number."""
+
+    @property
+    def number(self) -> int | None:
+        """The worker number, or `None` while it has none."""
+        try:
+            return self._running.recipe().number if self.is_held else None
+        except RevisionError:
+            return None
 
     @property
     def is_held(self) -> bool:
-        """Whether the worker number is still held. This is false from the moment that its lease may have expired."""
+        """Whether it has a number. This is false from the moment that its lease may have expired."""
         return self._running.is_held
 
     async def next_id(self) -> int:
-        """Returns the next ID, and waits first if its timestamp is not due. Raises `RevisionError` if the number is lost."""
+        """Returns the next ID. It waits first if its timestamp is not due, or for a lost number.
+
+        Raises `RevisionError` (code ``unreachable``) while it has had no number for longer than the client's timeout.
+        """
         while True:
             try:
-                return self._running.update(lambda worker: worker.next_id(unix_ms(), now=now_ms()))
+                return self._running.generate_id(unix_ms())
             except IdNotDue as early:
                 await asyncio.sleep(early.wait_ms / 1000)
 
     async def lost(self) -> RevisionError:
-        """Waits until the worker number is lost or released, and returns the reason."""
+        """Waits until the worker is released or can get no number again, and returns the reason."""
         return await self._running.lost()
 
 

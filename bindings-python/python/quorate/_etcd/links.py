@@ -8,10 +8,9 @@ import os
 import socket
 import ssl
 import sys
-import threading
 import time
 import weakref
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import suppress
 from functools import cache, partial
 from typing import Any
@@ -20,12 +19,11 @@ from .._drivers import endpoint, sockets
 from .._drivers.connection import Lookup
 from .._drivers.loop_connections import LoopConnection, SelectorConnection, TransportConnection, first_to_connect
 from .._drivers.reading import READ_SIZE, Source
-from .._drivers.tls import Tls
 from .._quorate import EtcdPools
 from .._records.address import Address
 from .._records.client import ConnectOptions
+from .alpn import start_tls
 from .defaults import TCP_KEEPALIVE_MS
-from .http import Endpoint
 
 _NEXT_ADDRESS_MS = 250
 
@@ -33,8 +31,6 @@ _NEXT_ADDRESS_MS = 250
 _CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
 
 _default_tls = cache(ssl.create_default_context)
-# By process, because another thread may hold one at a fork.
-_alpn_locks: dict[int, threading.Lock] = {}
 
 
 def now_ms() -> int:
@@ -44,12 +40,10 @@ def now_ms() -> int:
 class Links:
     """Opens, writes and closes connections. It passes their events to the pools, and then calls `flush`."""
 
-    def __init__(
-        self, pools: EtcdPools, endpoints: Sequence[Endpoint], tls: ssl.SSLContext | None, flush: Callable[[], None]
-    ) -> None:
+    def __init__(self, pools: EtcdPools, tls: ssl.SSLContext | None, flush: Callable[[], None]) -> None:
         self.loop = asyncio.get_running_loop()
         self.read_buffer = memoryview(bytearray(READ_SIZE))
-        self._pools, self._endpoints, self._tls, self._flush = pools, endpoints, tls, flush
+        self._pools, self._tls, self._flush = pools, tls, flush
         self._opening: dict[int, asyncio.Task[None]] = {}
         self._attempts: set[asyncio.Task[Any]] = set()
         self._connections: dict[int, LoopConnection] = {}
@@ -59,7 +53,7 @@ class Links:
         self.close_sockets.atexit = False
 
     def connect(self, link: int, member: int, first_address: int, is_http2: bool) -> None:
-        self._opening[link] = task = self.loop.create_task(self._open(link, self._endpoints[member], first_address, is_http2))
+        self._opening[link] = task = self.loop.create_task(self._open(link, member, first_address, is_http2))
         task.add_done_callback(partial(self._on_open_ended, link))
 
     def send(self, link: int, data: bytes) -> None:
@@ -113,9 +107,10 @@ class Links:
         if error := ConnectionAbortedError() if task.cancelled() else task.exception():
             self.on_closed(link, error)
 
-    async def _open(self, link: int, member: Endpoint, first_address: int, is_http2: bool) -> None:
-        tls = _start_tls(self._tls or _default_tls(), member.host, is_http2) if member.is_tls else None
-        addresses = await self._resolve(member)
+    async def _open(self, link: int, member: int, first_address: int, is_http2: bool) -> None:
+        host, port, tls_name = self._pools.endpoint(member)
+        tls = None if tls_name is None else start_tls(self._tls or _default_tls(), tls_name, is_http2)
+        addresses = await self._resolve(Address(host, port))
         first = first_address % len(addresses)
         connected = await first_to_connect(
             addresses[first:] + addresses[:first], _NEXT_ADDRESS_MS, TCP_KEEPALIVE_MS, self._attempts
@@ -126,7 +121,7 @@ class Links:
         else:
             SelectorConnection(self, link, connected, tls).start()
 
-    async def _resolve(self, member: Endpoint) -> list[sockets.AddressInfo]:
+    async def _resolve(self, address: Address) -> list[sockets.AddressInfo]:
         """Does not use the loop's executor, in which a keep-alive would wait for the program's own work."""
         done = asyncio.Event()
 
@@ -134,22 +129,12 @@ class Links:
             with suppress(RuntimeError):  # The loop is closed.
                 self.loop.call_soon_threadsafe(done.set)
 
-        lookup = Lookup(endpoint.Endpoint(Address(member.host, member.port), ConnectOptions(), None), None, finish)
+        lookup = Lookup(endpoint.Endpoint(address, ConnectOptions(), None), None, finish)
         while lookup.result is None:
             await done.wait()
         if isinstance(lookup.result, OSError):
             raise lookup.result
         return lookup.result
-
-
-def _start_tls(context: ssl.SSLContext, host: str, is_http2: bool) -> Tls:
-    """`ssl` takes ALPN only from the context, which cannot be copied. A session reads it when it is created."""
-    with _alpn_locks.setdefault(os.getpid(), threading.Lock()):
-        context.set_alpn_protocols(["h2"] if is_http2 else [])
-        try:
-            return Tls(context, host)
-        finally:
-            context.set_alpn_protocols([])
 
 
 def _name_of(cause: BaseException | None) -> str:

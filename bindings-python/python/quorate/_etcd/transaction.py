@@ -52,7 +52,7 @@ class Transaction:
     async def _commit(self) -> bool:
         """Returns false after a conflict."""
         self._update(Stm.commit)
-        self._has_conflict = isinstance(await self._running.wait((Committed, Conflict)), Conflict)
+        self._has_conflict = isinstance(await self._running.acquire((Committed, Conflict)), Conflict)
         return not self._has_conflict
 
     def _update(self, change: Callable[[Stm], _Result]) -> _Result:

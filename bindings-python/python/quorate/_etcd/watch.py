@@ -29,7 +29,7 @@ class Watch(Resumable[_Item]):
 
     @property
     def is_live(self) -> bool:
-        """Whether it is established on a member that has a quorum. This is false within five seconds of a fault."""
+        """Whether it is known to be current. This is false within five seconds of a fault."""
         return any(running.is_live for running in self._started)
 
     def _end(self) -> None:

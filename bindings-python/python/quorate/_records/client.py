@@ -76,7 +76,7 @@ class Send:  # {@core client::Output::Send}
 
     link: int  # {@core}
     """The connection ID."""
-    data: bytes
+    data: bytes = field(repr=False)
     """The bytes to write."""
 
 

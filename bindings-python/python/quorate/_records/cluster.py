@@ -410,7 +410,7 @@ class Send:  # {@members cluster::RouterOutput::Send}
     """The send ID, to pass back with each reply or with the loss of the connection."""
     node: Address  # {@core}
     """The address of the node to send to."""
-    data: bytes
+    data: bytes = field(repr=False)
     """The encoded commands."""
     replies: int  # {@core}
     """The number of replies to expect."""

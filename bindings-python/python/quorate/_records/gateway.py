@@ -1,6 +1,6 @@
 """The outputs of `quorate.revision.gateway.Gateway`."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from .._lazy import keep_first_copy
@@ -24,7 +24,7 @@ class Send:  # {@core revision::gateway::Output::Send}
 
     link: int  # {@core}
     """The connection ID."""
-    data: bytes
+    data: bytes = field(repr=False)
     """The bytes to write."""
 
 

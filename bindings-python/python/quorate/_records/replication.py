@@ -218,7 +218,7 @@ class SendToPrimary:  # {@core replication::Output::SendToPrimary}
 
     attempt: int  # {@core}
     """The attempt number of the connection."""
-    data: bytes
+    data: bytes = field(repr=False)
     """One or more encoded commands."""
 
 

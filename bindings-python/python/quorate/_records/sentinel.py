@@ -216,7 +216,7 @@ class Send:  # {@members sentinel::Output::Send}
 
     link: int  # {@core}
     """The ID of the connection to send on."""
-    argv: Sequence[bytes]  # {@core}
+    argv: Sequence[bytes] = field(repr=False)  # {@core}
     """The command and its arguments."""
 
     @property
@@ -238,7 +238,7 @@ class Persist:  # {@members sentinel::Output::Persist}
 
     ticket: int  # {@core}
     """The ID with which to acknowledge this write."""
-    lines: Sequence[str]  # {@core}
+    lines: Sequence[str] = field(repr=False)  # {@core}
     """The configuration lines, without line endings."""
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from time import perf_counter
 from typing import Any, TypeAlias
@@ -12,7 +12,7 @@ from opentelemetry import metrics, trace
 from .._drivers import constants as names
 from .._drivers.base import Argv, Driver, Operation
 from .._drivers.observable import Trace
-from .._errors import ClientError, ReplyError
+from .._errors import ClientError, ReplyError, RevisionError
 from .._quorate import command_name, is_server_error_code
 from .._records.address import Address
 
@@ -26,8 +26,8 @@ def server_attributes(address: Address, host: str = names.SERVER_ADDRESS, port: 
     return {host: address.host, port: address.port} if address.port else {host: address.host}
 
 
-class OperationTracer:
-    """Traces the operations of one client."""
+class _Recorder:
+    """Records the operations of one client."""
 
     def __init__(self, tracer: trace.Tracer, meter: metrics.Meter, attributes: Attributes) -> None:
         self._tracer = tracer
@@ -40,29 +40,21 @@ class OperationTracer:
         )
 
     @contextmanager
-    def trace(self, operation: Operation, argument: Any) -> Iterator[Trace]:
-        """Surrounds an operation. Error replies in a batch count as a failure."""
-        traced = Trace(operation)
-        described = _describe(operation, argument)
-        if described is None:
-            yield traced
-            return
+    def _record(self, described: Attributes, take_peer: Callable[[], Address | None]) -> Iterator[Attributes]:
+        """Surrounds an operation. It yields the attributes of a failure, which the caller may set without an exception."""
         attributes = self._attributes | described
-        name = str(attributes.get(names.OPERATION_NAME, names.SYSTEM))
+        name = str(attributes.get(names.OPERATION_NAME, attributes[names.SYSTEM_NAME]))
         span = self._tracer.start_span(name, kind=trace.SpanKind.CLIENT, attributes=attributes)
         attributes = {key: value for key, value in attributes.items() if key not in _ONLY_FOR_SPANS}
         started = perf_counter()
-        failure = None
+        failure: Attributes = {}
         try:
-            yield traced
-            if operation in (Driver.submit_pipeline, Driver.submit_transaction, Driver.submit_transaction_in_session):
-                errors = (reply for reply in traced.result or () if isinstance(reply, ReplyError))
-                failure = next(map(_describe_error, errors), None)
+            yield failure
         except BaseException as error:
             failure = _describe_error(error)
             raise
         finally:
-            if peer := traced.take_peer():
+            if peer := take_peer():
                 server = server_attributes(peer) | server_attributes(peer, names.PEER_ADDRESS, names.PEER_PORT)
                 attributes |= server
                 span.set_attributes(server)
@@ -72,6 +64,33 @@ class OperationTracer:
                 span.set_status(trace.StatusCode.ERROR)
             self._duration.record(perf_counter() - started, attributes, trace.set_span_in_context(span))
             span.end()
+
+
+class OperationTracer(_Recorder):
+    """Traces the operations of one client of Redis."""
+
+    @contextmanager
+    def trace(self, operation: Operation, argument: Any) -> Iterator[Trace]:
+        """Surrounds an operation. Error replies in a batch count as a failure."""
+        traced = Trace(operation)
+        described = _describe(operation, argument)
+        if described is None:
+            yield traced
+            return
+        with self._record(described, traced.take_peer) as failure:
+            yield traced
+            if operation in (Driver.submit_pipeline, Driver.submit_transaction, Driver.submit_transaction_in_session):
+                errors = (reply for reply in traced.result or () if isinstance(reply, ReplyError))
+                failure |= next(map(_describe_error, errors), {})
+
+
+class EtcdTracer(_Recorder):
+    """Traces the operations of one client of etcd."""
+
+    @contextmanager
+    def trace(self, name: str, take_peer: Callable[[], tuple[str, int] | None]) -> Iterator[None]:
+        with self._record({names.OPERATION_NAME: name}, lambda: Address(*peer) if (peer := take_peer()) else None):
+            yield
 
 
 def _describe(operation: Operation, argument: Any) -> Attributes | None:
@@ -124,7 +143,7 @@ def _describe_node(node: object) -> Attributes:
 
 def _describe_error(error: BaseException) -> Attributes:
     if not isinstance(error, ReplyError):
-        return {names.ERROR_TYPE: error.code if isinstance(error, ClientError) else type(error).__qualname__}
+        return {names.ERROR_TYPE: error.code if isinstance(error, ClientError | RevisionError) else type(error).__qualname__}
     if is_server_error_code(error.code.encode(errors="replace")):
         return {names.ERROR_TYPE: error.code, names.STATUS_CODE: error.code}
     return {names.ERROR_TYPE: names.OTHER}

@@ -6,11 +6,24 @@ The recipes of `quorate.revision.client` run on it. Use it to write a driver for
 
 from .._errors import EtcdConnectionError
 from .._etcd.outputs import Abort, Closed, ClusterOutput, Done, HttpRequest, Ready
+from .._etcd.reports import Event, EventKind, Stats
 from .._quorate import ClusterClient
 
-__all__ = ["Abort", "Closed", "ClusterClient", "ClusterOutput", "Done", "EtcdConnectionError", "HttpRequest", "Ready"]
+__all__ = [
+    "Abort",
+    "Closed",
+    "ClusterClient",
+    "ClusterOutput",
+    "Done",
+    "EtcdConnectionError",
+    "Event",
+    "EventKind",
+    "HttpRequest",
+    "Ready",
+    "Stats",
+]
 
 # Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in (Abort, Closed, Done, EtcdConnectionError, HttpRequest, Ready):
+for _class in (Abort, Closed, Done, EtcdConnectionError, Event, HttpRequest, Ready, Stats):
     _class.__module__ = __name__
 del _class

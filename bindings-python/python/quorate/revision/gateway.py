@@ -13,11 +13,9 @@ import logging
 import socket
 import ssl
 import time
-from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
-from urllib.parse import urlsplit
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
 
-from .._etcd.defaults import DEFAULT_PORT
-from .._quorate import Connections, Gateway, Store
+from .._quorate import Connections, EtcdPools, Gateway, Store
 from .._records.gateway import Close, Connect, GatewayOutput, Send
 from .._records.revision import Config
 
@@ -27,8 +25,8 @@ _MAX_SEND_BUFFER = 64 << 20
 """The send buffer size in bytes above which a client is disconnected."""
 _LINGER_SECONDS = 2
 """How long a client may go on sending after the last response. A close with unread data would reset the connection."""
-_Member = tuple[str, int, ssl.SSLContext | bool]
-"""A member's host, port and TLS settings."""
+_Member = tuple[str, int, str | None]
+"""A member's host, its port, and the name that its certificate must have if it has TLS."""
 
 
 def serve(
@@ -38,31 +36,37 @@ def serve(
     port: int = 0,
     tls: ssl.SSLContext | None = None,
     advertise_url: str | None = None,
+    allow: Sequence[str] = (),
 ) -> contextlib.AbstractAsyncContextManager[str]:
     """Serves a copy of a store, or proxies the etcd members at the given URLs.
 
     Returns an async context manager that yields the server's URL. Port 0 selects a free port. `tls` replaces the default
-    context for ``https`` members, for example to present a client certificate. `advertise_url` is the URL in the member
-    list, if clients reach the server at another than its own.
+    context, for example to present a client certificate; all members must then have ``https``. `advertise_url` is the URL
+    in the member list, if clients reach the server at another than its own.
+
+    A proxy refuses requests from web pages, and those for any host name but ``localhost`` and that of its URL. `allow`
+    names further origins, such as ``"https://app.example"``, and host names.
     """
-    urls = [] if isinstance(source, Store) else [source] if isinstance(source, str) else list(source)
-    members = [_member(url, tls) for url in urls]
-    if not members and not isinstance(source, Store):
+    if isinstance(source, Store):
+        if tls:
+            raise ValueError("TLS settings require the URLs of members to proxy")
+        return _serving(lambda url: _Driver(Gateway.of_store(source, url), [], None), (host, port), advertise_url)
+    urls, allowed = ([given] if isinstance(given, str) else list(given) for given in (source, allow))
+    if not urls:
         raise ValueError("expected a store, or the URL of at least one member")
-    if tls and not any(encryption for *_, encryption in members):
-        raise ValueError("TLS settings require a member URL that begins with https://")
-    return _serving(source if isinstance(source, Store) else urls, members, (host, port), advertise_url)
+    members = EtcdPools.parse_endpoints([url if "://" in url else f"http://{url}" for url in urls], bool(tls))
+
+    def start(url: str) -> _Driver:
+        return _Driver(Gateway.of_proxy_at(url, urls, allow=[host, *allowed]), members, tls)
+
+    return _serving(start, (host, port), advertise_url)
 
 
 @contextlib.asynccontextmanager
-async def _serving(
-    source: Store | list[str], members: list[_Member], address: tuple[str, int], advertise_url: str | None
-) -> AsyncIterator[str]:
+async def _serving(start: Callable[[str], _Driver], address: tuple[str, int], advertise_url: str | None) -> AsyncIterator[str]:
     listener = socket.create_server(address)
     url = f"http://{address[0]}:{listener.getsockname()[1]}"
-    advertised = advertise_url or url
-    gateway = Gateway.of_store(source, advertised) if isinstance(source, Store) else Gateway.of_proxy_at(advertised, source)
-    driver = _Driver(gateway, members)
+    driver = start(advertise_url or url)
     async with await asyncio.start_server(driver.accept, sock=listener):
         try:
             yield url
@@ -70,16 +74,9 @@ async def _serving(
             await driver.close()
 
 
-def _member(url: str, tls: ssl.SSLContext | None) -> _Member:
-    parts = urlsplit(url if "://" in url else f"http://{url}")
-    if parts.scheme not in ("http", "https") or not parts.hostname or any(letter <= " " for letter in url):
-        raise ValueError(f"expected a member's host:port or HTTP URL, found {url!r}")
-    return parts.hostname, parts.port or DEFAULT_PORT, parts.scheme == "https" and (tls or True)
-
-
 class _Driver:
-    def __init__(self, gateway: Gateway, members: list[_Member]) -> None:
-        self._gateway, self._members = gateway, members
+    def __init__(self, gateway: Gateway, members: list[_Member], tls: ssl.SSLContext | None) -> None:
+        self._gateway, self._members, self._tls = gateway, members, tls
         self._connections = Connections(gateway)
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
@@ -116,9 +113,10 @@ class _Driver:
         self._tasks[link] = asyncio.create_task(work)
         self._tasks[link].add_done_callback(ended)
 
-    async def _connect(self, link: int, host: str, port: int, tls: ssl.SSLContext | bool) -> None:
+    async def _connect(self, link: int, host: str, port: int, tls_name: str | None) -> None:
+        tls = None if tls_name is None else self._tls or True
         with self._reporting_tls_errors(f"{host}:{port}"):
-            reader, self._writers[link] = await asyncio.open_connection(host, port, ssl=tls)
+            reader, self._writers[link] = await asyncio.open_connection(host, port, ssl=tls, server_hostname=tls_name)
             self._gateway.connected(link)
             self._process_outputs()
             await self._receive(link, reader)
@@ -220,13 +218,22 @@ async def _main() -> None:
     parser.add_argument("--cacert", metavar="FILE", help="the authorities of the members' certificates; default: the system's")
     parser.add_argument("--cert", metavar="FILE", help="the client certificate to present to the members")
     parser.add_argument("--key", metavar="FILE", help="the private key of --cert, if that file does not contain it")
+    parser.add_argument(
+        "--allow",
+        metavar="NAME",
+        action="append",
+        default=[],
+        help="a web page's origin, or a host name, whose requests the proxy answers; may be repeated",
+    )
     options = parser.parse_args()
     store = Store(Config(profile=options.profile, cluster_id=1, member_id=1))
     store.set_term(1)
     try:
         tls = _tls(options.cacert, options.cert, options.key)
         source = options.members or store
-        async with serve(source, port=options.port, tls=tls, advertise_url=options.advertise_client_url) as url:
+        async with serve(
+            source, port=options.port, tls=tls, advertise_url=options.advertise_client_url, allow=options.allow
+        ) as url:
             print(url, flush=True)
             await asyncio.Future()
     except (OSError, ValueError) as error:

@@ -124,5 +124,7 @@ def plan_drill(probe: World) -> Drill:
 def judge(plan: Drill, servers: Servers, error: BaseException | None, repeat: str) -> tuple[DrillRow, str]:
     """Returns a run's row, also as text."""
     failure = "".join(traceback.format_exception_only(error)).strip().encode(errors="replace").decode() if error else None
-    fields, text = plan.finished(servers.world, failure, repeat, lambda: save_script(servers.world), lab_address())
+    fields, text = plan.finished(
+        servers.world, failure, repeat, lambda: save_script(servers.world, servers._script_path), lab_address()
+    )
     return DrillRow(**json.loads(fields)), text

@@ -5,12 +5,13 @@ import math
 import sys
 import time
 from collections.abc import Sequence
+from functools import cached_property
 from typing import Self
 from urllib.parse import quote
 
 from .._quorate import Listener, parse_time, system_url, world_for_guests
 from ..sim import Duration, World
-from ._report import report
+from ._report import new_script_path, report
 
 HOST = "127.0.0.1"
 # Servers run until they are closed, even if the program keeps only their URL.
@@ -148,14 +149,19 @@ class Servers:
     def report(self) -> str:
         """Returns a report with the faults, their effects and a link to Quorum Lab.
 
-        It also writes the run's script to a temporary file, whose path is in the report.
+        It also writes the run's script to a temporary file, whose path is in the report. Later reports replace that file.
+        Both have a stand-in for each password.
         """
-        return report(self.world)
+        return report(self.world, self._script_path)
 
     def close(self) -> None:
         """Closes all ports."""
         self._listener.close()
         open_listeners.discard(self._listener)
+
+    @cached_property
+    def _script_path(self) -> str:
+        return new_script_path()
 
     def _findings(self, kind: str) -> list[str]:
         # This takes a while, so it uses a copy, and the servers go on meanwhile.

@@ -15,7 +15,7 @@ from .._quorate import FaultSearch, applied_faults, can_replay, concurrent_runs,
 from ..sim import Duration, World
 from ._clock import read_clock
 from ._defaults import STORM_JOBS, STORM_SEEDS
-from ._report import report
+from ._report import new_script_path, report
 from ._runs import Limits, Scenario, run_scenario, warn_of_missing_commands
 from ._servers import Servers
 
@@ -53,7 +53,7 @@ class Trouble:
     def _replay(self) -> str:
         world = World.from_script(self.script)
         world.run()
-        return report(world)
+        return report(world, new_script_path())
 
     def __repr__(self) -> str:
         return f"<Trouble seed={self.seed} faults={self.faults}>"
@@ -167,5 +167,5 @@ def run_faults(servers: Servers, scenario: Scenario, limits: Limits, seed: int, 
     if failure is None:
         return Outcome(applied, None, write_counts(world))
     details, cause = "".join(traceback.format_exception(failure)), "".join(traceback.format_exception_only(failure))
-    findings = "" if can_replay(world) else report(world)
+    findings = "" if can_replay(world) else report(world, new_script_path())
     return Outcome(applied, Trouble(seed, applied, details, world.to_script(), cause.strip(), _findings=findings))

@@ -45,11 +45,12 @@ use crate::client::credentials::Provider;
 use crate::client::subscriptions::Subscriptions;
 use crate::cluster::{Address, SlotMap};
 use crate::random::Random;
+use crate::secrets::debug_only;
 use poll::OutputBuffers;
 
 /// A Redis client that does no IO, for a standalone server, Sentinel or a cluster. See the [module](crate::client) for
 /// the contract.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Client {
     config: Config,
     /// The driver's clock at the latest input, in milliseconds.
@@ -82,6 +83,8 @@ pub struct Client {
     outbox: Outbox,
     buffers: OutputBuffers,
 }
+
+debug_only!(Client { config });
 
 impl Client {
     /// Creates a client. It connects when the first command is submitted.

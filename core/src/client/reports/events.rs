@@ -6,6 +6,7 @@ use core::fmt;
 use super::error::display_name;
 use crate::cluster::Address;
 use crate::command::CommandName;
+pub use crate::level::Level;
 
 /// What an [`Event`] reports. Each kind lists the fields that it sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,28 +60,6 @@ impl EventKind {
             Self::CredentialsFailed => "credentials_failed",
             Self::MessagesDropped => "messages_dropped",
             Self::CacheDisabled => "cache_disabled",
-        }
-    }
-}
-
-/// The log level of an [`Event`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Level {
-    /// Routine work, such as opening a connection or following a redirect.
-    Debug,
-    /// A change in the deployment, or a recovery.
-    Info,
-    /// A failure.
-    Warning,
-}
-
-impl Level {
-    /// Returns the stable name, which is the same in every binding.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Debug => "debug",
-            Self::Info => "info",
-            Self::Warning => "warning",
         }
     }
 }

@@ -4,9 +4,10 @@ use super::error::Error;
 use super::events::Event;
 use crate::cluster::Address;
 use crate::resp::View;
+use crate::secrets::debug_variants;
 
 /// An output of the client: an IO instruction for the driver, or a result or event for a caller.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 #[non_exhaustive]
 pub enum Output<'a> {
     /// Open a connection, then call [`connected`](crate::client::Client::connected) or
@@ -95,4 +96,12 @@ pub enum Output<'a> {
         /// The argument's index in the command.
         index: usize,
     },
+}
+
+debug_variants! {
+    Output<'_>: Connect { link, address, tls }, Send { link; bytes }, Close { link }, Done { request, reply },
+    Message { channel, pattern, is_sharded, payload }, Invalidated { key }, Monitored { session, line },
+    Ended { session }, Interrupted {}, Failed { request, error }, CredentialsNeeded {},
+    SendArgument { link, request, index };
+    Event
 }

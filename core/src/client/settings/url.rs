@@ -189,9 +189,10 @@ fn may_show_password(url: &str, error: &UrlError) -> bool {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
     let after_host = rest.find(['/', '?']).map_or("", |at| &rest[at..]);
     // This finds `password`, `sentinel_password` and `sentinelPassword`.
-    let follows_password = |text: &str| {
+    let may_have_password = |text: &str| {
         let after = rest.split_once("assword=").map_or("", |(_, after)| after);
-        after.contains(text)
+        // After a wrong separator, the text is followed by the password instead.
+        after.contains(text) || text.contains("assword=")
     };
     match error {
         UrlError::Scheme(text) => text.contains('@'),
@@ -200,13 +201,17 @@ fn may_show_password(url: &str, error: &UrlError) -> bool {
         UrlError::Database(text)
         | UrlError::Option(text)
         | UrlError::Reads(text)
-        | UrlError::Unsupported { option: text, .. } => after_host.contains('@') || follows_password(text),
+        | UrlError::Unsupported { option: text, .. } => after_host.contains('@') || may_have_password(text),
         _ => false,
     }
 }
 
 /// Parses `host`, `host:port`, `[::1]` or `[::1]:port`.
 pub(crate) fn address(text: &str, default_port: u16) -> Result<Address, UrlError> {
+    // A query without its `?` would become the host's name, in errors and in DNS requests.
+    if text.contains('=') {
+        return Err(UrlError::Credentials);
+    }
     let (host, port) = match text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         Some((host, port)) => (host, port.strip_prefix(':')),
         None => match text.rsplit_once(':') {

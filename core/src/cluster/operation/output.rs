@@ -9,9 +9,10 @@ use core::fmt;
 use crate::cluster::Address;
 use crate::cluster::bus::SlotSet;
 use crate::cluster::planning::{PlanningError, SlotMove};
+use crate::secrets::debug_variants;
 
 /// An action for the driver of a cluster operation, or a notification.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Output {
     /// Open a connection. Its first bytes follow at once: hold them until it is established.
@@ -54,6 +55,11 @@ pub enum Output {
         /// The cause, and the state of the cluster.
         error: Error,
     },
+}
+
+debug_variants! {
+    Output: Connect { link, node, tls_name }, Send { link; bytes }, Close { link }, Progress { done, total, text },
+    Done { report }, Failed { error }
 }
 
 /// The result of a cluster operation. After a dry run, it has the changes that a real run would make.

@@ -6,12 +6,13 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::message::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use super::request::{Request, Response};
+use crate::secrets::debug_variants;
 
 /// The ID of a watch stream, usually one per client connection. The caller chooses it.
 pub type StreamId = u64;
 
 /// A message from a client on a stream. The first message opens the stream.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ask {
     /// A key-value or lease request. Its response ends the stream, except that more keep-alives may follow a
@@ -38,6 +39,8 @@ pub enum Ask {
     /// The client has caught up after a [`Pause`](Self::Pause).
     Resume,
 }
+
+debug_variants! { Ask: Other { path; body }, Progress {}, Close {}, Pause {}, Resume {}; Call, Watch, Cancel }
 
 /// A message to a client on a stream.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,11 +4,14 @@
 //! backup it may never. So a search's first probe carries the token. If that probe gets no answer, a call of its own
 //! checks the token before any other is sent.
 
+use alloc::string::ToString;
+
 use super::calls::Owner;
 use super::error::Error;
 use super::machine::ClusterClient;
 use super::members::{probe, shows_health};
 use super::message::{Incoming, Message, OperationId, Secret};
+use super::reports::{Event, EventKind};
 use crate::etcd::api;
 use crate::etcd::api::{ErrorClass, StreamId};
 
@@ -72,6 +75,28 @@ impl Login {
 }
 
 impl ClusterClient {
+    /// Changes the password for all later logins. Without `user`, the user stays the same, and the present auth token
+    /// serves until etcd refuses it. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] for a password without a user.
+    pub fn login(&mut self, user: Option<&str>, password: &str, now: u64) -> Result<(), Error> {
+        let mut config = self.config.clone();
+        config.user = user.map(Into::into).or(config.user);
+        config.password = Some(password.into());
+        config.check()?;
+        self.set_time(now);
+        if !self.doubts_token() || config.user != self.config.user {
+            self.end_login();
+        }
+        if config.user != self.config.user {
+            self.login.discard(self.login.generation);
+        }
+        self.config = config;
+        self.dispatch();
+        Ok(())
+    }
+
     pub(super) fn has_user(&self) -> bool {
         self.config.user.as_ref().is_some_and(|user| !user.is_empty())
     }
@@ -121,13 +146,22 @@ impl ClusterClient {
         self.login.discard(self.login.generation);
         self.login.generation += 1;
         match result {
-            Ok(token) => self.login.token = Some(token),
+            Ok(token) => {
+                self.reports.stats.logins += 1;
+                self.login.token = Some(token);
+            }
             // The Go client tolerates this too. If authentication is enabled later, a rejected request logs in again.
             Err(Error::Server {
                 error: api::Error::AuthNotEnabled,
                 ..
             }) => self.login.token = Some(Secret::default()),
-            Err(error) => self.fail_waiting_calls(&error),
+            Err(error) => {
+                if matches!(error, Error::Server { .. } | Error::InvalidResponse(_)) {
+                    self.reports
+                        .emit(Event::new(EventKind::LoginFailed, None, Some(&error.to_string())));
+                }
+                self.fail_waiting_calls(&error);
+            }
         }
     }
 }

@@ -10,7 +10,9 @@ use super::connections::Connections;
 use super::error::Error;
 use super::login::Login;
 use super::members::Members;
-use super::message::{Attempt, Incoming, Log, Message, OperationId, Outcome, Output};
+use super::message::{Attempt, Incoming, Message, OperationId, Outcome, Output};
+use super::reports::Reports;
+use super::revisions::Revisions;
 use super::route::Protocol;
 use super::runner::Recipes;
 use crate::etcd::api::range::start_key;
@@ -31,6 +33,7 @@ pub struct ClusterClient {
     pub(super) connections: Connections,
     pub(super) login: Login,
     pub(super) calls: Calls,
+    pub(super) revisions: Revisions,
     pub(super) recipes: Recipes,
     /// The purpose of each open stream.
     pub(super) streams: IdMap<Stream>,
@@ -38,7 +41,9 @@ pub struct ClusterClient {
     /// The streams of silent watches, each with whether its tracker wants to know its progress; `None` unless an
     /// `HttpClient` wraps this client, because only that sends progress requests.
     pub(super) quiet_watches: Option<Vec<(StreamId, bool)>>,
-    pub(super) log: Option<Log>,
+    pub(super) reports: Reports,
+    /// Whether the driver's HTTP client may send a request twice by itself, as browsers do.
+    pub(super) may_repeat: bool,
     pub(super) phase: Phase,
     /// The highest ID so far. IDs are never reused.
     last_id: u64,
@@ -95,11 +100,13 @@ impl ClusterClient {
             connections: Connections::default(),
             login: Login::default(),
             calls: Calls::default(),
+            revisions: Revisions::default(),
             recipes: Recipes::default(),
             streams: IdMap::default(),
             outputs: VecDeque::new(),
             quiet_watches: None,
-            log: None,
+            reports: Reports::default(),
+            may_repeat: false,
             phase: Phase::Open,
             last_id: 0,
             random: Random::new(config.seed),
@@ -107,16 +114,21 @@ impl ClusterClient {
         }
     }
 
-    /// Returns an open client without operations that has this one's settings, auth token and member, for example for
-    /// another event loop. `seed` replaces [`Config::seed`].
+    /// Returns a client without operations that has this one's settings, auth token, member and revisions, for example
+    /// for another event loop. It is closed if this one is. `seed` replaces [`Config::seed`].
     #[must_use]
     pub fn sibling(&self, seed: u64) -> Self {
-        Self {
+        let mut sibling = Self {
             now: self.now,
             login: self.login.sibling(),
+            revisions: self.revisions,
             random: Random::new(seed),
             ..Self::of(self.members.sibling(), self.config.clone())
+        };
+        if self.phase != Phase::Open {
+            sibling.close(self.now);
         }
+        sibling
     }
 
     /// Starts a request, whose keys are relative to `namespace`. [`Output::Done`] follows within the timeout.
@@ -171,7 +183,7 @@ impl ClusterClient {
     /// Cancels a call or stops a recipe. [`Output::Done`] follows, unless the operation was already done.
     ///
     /// A write that was not sent yet never will be. A recipe's lease is revoked first, which releases its lock or its
-    /// place in a queue. `now` is in milliseconds.
+    /// place in a queue. If it had lost its lease, lock or leadership, `Done` has that error. `now` is in milliseconds.
     pub fn cancel(&mut self, id: OperationId, now: u64) {
         self.set_time(now);
         self.cancel_call(id);
@@ -254,11 +266,6 @@ impl ClusterClient {
     /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
-    }
-
-    /// Returns the latest line for the log, once.
-    pub fn take_log(&mut self) -> Option<Log> {
-        self.log.take()
     }
 
     /// Returns the index of the member that currently gets new requests.

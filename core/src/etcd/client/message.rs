@@ -7,6 +7,7 @@ use core::fmt;
 use super::error::Error;
 use crate::etcd::api;
 use crate::etcd::api::{Request, Response, StreamId, WatchCreateRequest, WatchResponse};
+use crate::secrets::debug_variants;
 
 /// The ID of a call or a running recipe, chosen by the client.
 pub type OperationId = u64;
@@ -53,7 +54,8 @@ pub enum Outcome {
     Response(Response),
     /// The JSON response to a [`call_raw`](super::ClusterClient::call_raw).
     Raw(String),
-    /// A cancelled recipe has stopped. Its lease was revoked, or will expire because no member could be reached.
+    /// A cancelled recipe has stopped, and had lost nothing that it held. Its lease was revoked, or will expire because
+    /// no member could be reached.
     Stopped,
 }
 
@@ -84,7 +86,7 @@ pub struct Attempt {
 }
 
 /// A message to a member.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Message {
     /// A key-value or lease request. Report its response as [`Incoming::Response`].
@@ -106,6 +108,8 @@ pub enum Message {
     /// A request to create a watch. Report each response as [`Incoming::Watch`].
     Watch(WatchCreateRequest),
 }
+
+debug_variants! { Message: Raw { path; body }, Login { user; password }; Request, Watch }
 
 /// What a stream received. Everything except [`Watch`](Self::Watch) ends the stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -150,15 +154,6 @@ impl From<Result<Response, api::Error>> for Incoming {
             },
         }
     }
-}
-
-/// A line for the program's log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Log {
-    /// The protocol has changed.
-    Info(String),
-    /// A proxy holds back a watch.
-    Warning(String),
 }
 
 /// A password or an auth token. Its `Debug` output does not show it.

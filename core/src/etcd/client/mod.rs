@@ -73,6 +73,7 @@
 mod calls;
 mod config;
 mod connections;
+mod endpoint;
 mod error;
 #[cfg(feature = "gateway")]
 pub(crate) mod http;
@@ -80,14 +81,20 @@ mod login;
 mod machine;
 mod members;
 mod message;
+mod reports;
+mod revisions;
 mod route;
 mod runner;
 
 pub use config::Config;
-pub use error::Error;
+pub use endpoint::Endpoint;
+pub use error::{Cause, Error};
 pub use machine::ClusterClient;
-pub use message::{Attempt, Incoming, Log, Message, OperationId, Outcome, Output, Secret};
+pub use message::{Attempt, Incoming, Message, OperationId, Outcome, Output, Secret};
+pub use reports::{Event, EventKind, Stats};
 pub use route::Protocol;
+
+pub use crate::level::Level;
 
 /// A map by IDs that the client has chosen. Sort them wherever their order matters.
 type IdMap<T> = hashbrown::HashMap<u64, T, foldhash::fast::FixedState>;

@@ -43,6 +43,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::api::{Ask, Reply, ResponseHeader, StreamId};
+use crate::secrets::{debug_only, debug_variants};
 
 /// Settings of a [`Proxy`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,7 +70,7 @@ impl Config {
 }
 
 /// An action that a [`Proxy`] asks its driver to perform. Handle outputs in order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub enum Output {
     /// Send a message to a member. Open watch streams with the metadata [`HAS_LEADER`](super::recipes::HAS_LEADER).
     Ask {
@@ -91,8 +92,10 @@ pub enum Output {
     },
 }
 
+debug_variants! { Output: Ask { member, stream, ask; token }, Reply { stream, reply } }
+
 /// An etcd proxy with failover, shared watches and a read cache. See the [module](self) for the contract.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Proxy {
     config: Config,
     now: u64,
@@ -113,6 +116,8 @@ pub struct Proxy {
     cache: cache::Cache,
     outputs: VecDeque<Output>,
 }
+
+debug_only!(Proxy { config });
 
 /// A stream to a member.
 #[derive(Clone, Debug)]

@@ -167,6 +167,16 @@ impl Client {
         }
     }
 
+    /// Returns the name of a lock, an election or a worker.
+    pub(crate) fn name(&self) -> Option<&[u8]> {
+        match self {
+            Self::Mutex(client) => Some(client.entry.name()),
+            Self::Election(client) => Some(client.entry.name()),
+            Self::Worker(worker) => Some(&worker.name),
+            _ => None,
+        }
+    }
+
     /// Like [`session`](Self::session), but includes a worker's session, which users must not start or close.
     pub(crate) fn any_session(&self) -> Option<&Session> {
         match self {

@@ -4,7 +4,7 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
-use super::output::Output;
+use super::output::{Failure, Output};
 use super::queue::{QueueEntry, ReadHead, Step, ValueUpdate};
 use super::session::Session;
 use super::watchdog::Watchdog;
@@ -277,6 +277,12 @@ impl Observer {
             _ => return,
         };
         let leader = response.kvs.into_iter().next();
+        if let Some(data) = leader.as_ref().filter(|leader| leader.lease == 0) {
+            self.failed.0 = true;
+            return self
+                .outputs
+                .push_back(Output::Failed(Failure::KeyWithoutLease(data.key.to_vec())));
+        }
         // Watch the leader's key for a new value or its deletion. Without a leader, watch for any candidate.
         let (key, range_end) = match &leader {
             Some(leader) => (leader.key.to_vec(), Vec::new()),

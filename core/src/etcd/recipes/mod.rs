@@ -31,7 +31,8 @@
 //!
 //! A [`WatchTracker`] lists its keys again after a compaction, unless progress notifications covered it and one read
 //! confirms them. It also does so if the server is behind or is another cluster, and emits [`Output::Restarted`] if
-//! revisions have started over. It trusts a progress notification only the second time, because etcd before 3.4.25 and
+//! revisions have started over. After each reconnect, a read checks that the store still has what was reported, and the
+//! keys are listed again if not. It trusts a progress notification only the second time, because etcd before 3.4.25 and
 //! 3.5.8 can send one ahead of events.
 
 // This folder has the recipes, which only make calls and watches, and know no members. It may import `api` and `store`.
@@ -40,6 +41,7 @@ mod any;
 mod cache;
 mod call;
 mod election;
+mod history;
 mod mutex;
 mod output;
 mod queue;
@@ -47,7 +49,7 @@ mod session;
 mod snowflake;
 mod stm;
 mod stm_ranges;
-mod tracker;
+pub(super) mod tracker;
 mod watchdog;
 mod worker;
 

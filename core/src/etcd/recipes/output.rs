@@ -133,7 +133,7 @@ pub enum RelistReason {
     Start,
     /// The next revision that the tracker needs has been compacted.
     Compacted,
-    /// The cluster's revision is lower than one already reported, after a restore from backup or data loss. Or the
+    /// The cluster lacks a revision or a change that was reported, after a restore from backup or data loss. Or the
     /// member that serves the watch lags behind the rest of the cluster.
     Behind,
     /// The cluster ID has changed.
@@ -167,6 +167,15 @@ pub enum Failure {
     /// A [`Worker`](super::Worker) cannot get a worker number: all are taken, or the stored timestamp is invalid.
     #[error("all worker numbers are taken, or NAME/until/ holds an invalid timestamp")]
     NoNumber,
+    /// This key below the name of a lock or an election has no lease. It would stay ahead of all waiters for ever.
+    #[error(
+        "the key {:?} has no lease, so it would block this lock or election for ever; keep data out of the keys below its name",
+        String::from_utf8_lossy(.0)
+    )]
+    KeyWithoutLease(Vec<u8>),
+    /// A watch cannot start where it was asked to, because the history before this revision is compacted.
+    #[error("{}; the oldest that remains is {}", Error::Compacted, .0)]
+    Compacted(i64),
 }
 
 /// The name and value of the gRPC metadata to open a watch stream with. It makes a member close the stream when it
@@ -185,6 +194,25 @@ impl Failure {
             Self::NoLease => "no_lease",
             Self::NoSession => "no_session",
             Self::NoNumber => "no_number",
+            Self::KeyWithoutLease(_) => "key_without_lease",
+            Self::Compacted(_) => Error::Compacted.code(),
+        }
+    }
+
+    /// Returns etcd's gRPC status code, if etcd has caused this failure with an error.
+    pub fn grpc_code(&self) -> Option<u32> {
+        match self {
+            Self::Refused(error) => Some(error.grpc_code()),
+            Self::Compacted(_) => Some(Error::Compacted.grpc_code()),
+            _ => None,
+        }
+    }
+
+    /// Returns the oldest revision that etcd still has, if a watch has failed with `compacted` and etcd has named it.
+    pub fn compact_revision(&self) -> Option<i64> {
+        match self {
+            Self::Compacted(revision) => Some(*revision),
+            _ => None,
         }
     }
 }

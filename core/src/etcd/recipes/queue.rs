@@ -194,6 +194,11 @@ impl QueueEntry {
         self.steps.push_back(Step::Call(call));
     }
 
+    /// Returns the name of the lock or the election.
+    pub(super) fn name(&self) -> &[u8] {
+        self.prefix.strip_suffix(b"/").unwrap_or_default()
+    }
+
     pub(super) fn is_first(&self) -> bool {
         self.phase == Phase::First
     }
@@ -463,6 +468,7 @@ impl QueueEntry {
                 ValueUpdate::Gone => self.fail(Failure::SessionExpired),
             },
             (Phase::ReadingPredecessor, Response::Range(response)) => match response.kvs.first() {
+                Some(data) if data.lease == 0 => self.leave_with(Failure::KeyWithoutLease(data.key.to_vec())),
                 Some(predecessor) => {
                     self.phase = Phase::Waiting;
                     self.watchdog.start(now);
@@ -520,7 +526,10 @@ impl QueueEntry {
         let first = kvs(1).first().is_none_or(|first| first.create_revision == self.token);
         match self.read_head {
             ReadHead::Yes if first => self.become_first(),
-            ReadHead::Yes if self.no_wait => self.leave_with(Failure::Locked),
+            ReadHead::Yes if self.no_wait => self.leave_with(match kvs(1).first() {
+                Some(data) if data.lease == 0 => Failure::KeyWithoutLease(data.key.to_vec()),
+                _ => Failure::Locked,
+            }),
             _ if differs => self.update_value(),
             _ => self.read_predecessor(),
         }

@@ -82,6 +82,11 @@ impl Session {
         }
     }
 
+    /// Returns a new session with the same settings.
+    pub(super) fn successor(&self) -> Self {
+        Self::new(self.config.clone())
+    }
+
     /// Requests the lease when the current time is unknown.
     pub(super) fn start_untimed(&mut self) {
         self.start(0);

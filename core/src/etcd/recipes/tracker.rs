@@ -8,6 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
+use super::history::{self, History};
 use super::output::{Failure, Output, RelistReason};
 use crate::added::Added;
 use crate::etcd::api::range::start_key;
@@ -59,10 +60,12 @@ enum Phase {
     Down(u64),
     #[cfg_attr(feature = "serde", serde(rename = "Over"))]
     Failed,
+    /// The first revision is compacted. A watch finds out up to which revision, because a read's error does not say.
+    Refused,
 }
 
-/// A watch that resumes after reconnects without missing or repeating events. It remembers each key's mod revision, so
-/// that it can report a diff after a compaction.
+/// A watch that resumes after reconnects without missing or repeating events. It remembers each key's mod revision and
+/// a hash of its value, so that it can notice a restore from backup, and report a diff after that or a compaction.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WatchTracker {
@@ -106,10 +109,16 @@ pub struct WatchTracker {
     #[cfg_attr(feature = "serde", serde(default))]
     #[cfg_attr(feature = "serde", serde(rename = "was_silent"))]
     timed_out: Added<bool>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    history: Added<History, 6>,
 }
 
 const MIN_BACKOFF_MS: u64 = 50;
 const MAX_BACKOFF_MS: u64 = 5_000;
+/// A watch that takes more milliseconds to open counts as interrupted. Its driver may have retried it during an outage.
+pub(crate) const MAX_OPENING_MS: u64 = 1_000;
+/// The time in milliseconds for which a failure waits to learn the compacted revision.
+const REFUSAL_MS: u64 = 2_000;
 
 impl WatchTracker {
     /// Creates a tracker, which starts by listing its range: the first [`Changed`](Output::Changed) has all existing
@@ -134,6 +143,7 @@ impl WatchTracker {
             quiet_from: Added::default(),
             lag: Added::default(),
             timed_out: Added::default(),
+            history: Added::default(),
         };
         tracker.relist(RelistReason::Start);
         tracker
@@ -207,6 +217,9 @@ impl WatchTracker {
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
+        if self.caller.asked(id).is_some_and(history::is_check) {
+            return self.handle_history(id, answer, now);
+        }
         let (compared_from, read_at) = match self.caller.asked(id) {
             Some(Request::Range(request)) => (request.min_mod_revision, request.revision),
             _ => (0, 0),
@@ -218,7 +231,18 @@ impl WatchTracker {
             Some(Err(Error::Compacted | Error::FutureRevision)) if compared_from != 0 => {
                 self.relist(RelistReason::Compacted);
             }
+            Some(Err(Error::Compacted)) if read_at != 0 => {
+                self.phase = Phase::Refused;
+                self.last_activity = now;
+                self.outputs.push_back(Output::Watch(WatchCreateRequest {
+                    key: self.config.key.clone(),
+                    range_end: self.config.range_end.clone(),
+                    start_revision: read_at,
+                    ..WatchCreateRequest::default()
+                }));
+            }
             Some(Ok(Response::Range(listed))) if read_at != 0 => {
+                self.history.0 = History::default();
                 self.known.clear();
                 self.known
                     .extend(listed.kvs.into_iter().map(|kv| (kv.key, kv.mod_revision)));
@@ -247,7 +271,19 @@ impl WatchTracker {
     fn handle_listing(&mut self, listed: RangeResponse) {
         let (revision, reported) = (listed.header.revision, self.next - 1);
         let other = core::mem::replace(&mut self.cluster, listed.header.cluster_id) != self.cluster;
-        let restarted = self.next != 0 && (revision < reported || other);
+        let earlier = self.history.replace(&listed.kvs);
+        let is_new = |kv: &KeyValue, known: Option<i64>| {
+            known != Some(kv.mod_revision) || earlier.differs(&self.history, &kv.key)
+        };
+        // An old change that was never reported belongs to another history. A progress notification may only have erred.
+        let surely_reported = if *self.quiet_from == 0 {
+            reported
+        } else {
+            *self.quiet_from - 1
+        };
+        let mut old = listed.kvs.iter().filter(|kv| kv.mod_revision <= surely_reported);
+        let has_diverged = old.any(|kv| is_new(kv, self.known.get(&kv.key).copied()));
+        let restarted = self.next != 0 && (revision < reported || other || has_diverged);
         if restarted {
             self.outputs.push_back(Output::Restarted {
                 from: reported,
@@ -259,7 +295,7 @@ impl WatchTracker {
         for kv in listed.kvs {
             let before = removed.remove(&kv.key);
             self.known.insert(kv.key.clone(), kv.mod_revision);
-            if before != Some(kv.mod_revision) || restarted {
+            if restarted || is_new(&kv, before) {
                 events.push(event(EventType::Put, kv));
             }
         }
@@ -281,13 +317,19 @@ impl WatchTracker {
 
     /// Handles a response on the stream of the latest [`Output::Watch`]. `now` is in milliseconds.
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
-        self.take_response(response.clone(), now);
+        self.take_response(response.clone(), MAX_OPENING_MS, now);
     }
 
-    /// Like [`watched`](Self::watched), but copies no events.
-    pub(crate) fn take_response(&mut self, mut response: WatchResponse, now: u64) {
+    /// Like [`watched`](Self::watched), but copies no events. `opening_ms` is [`MAX_OPENING_MS`] on the driver's link.
+    pub(crate) fn take_response(&mut self, mut response: WatchResponse, opening_ms: u64, now: u64) {
+        if self.phase == Phase::Refused && response.canceled {
+            return self.fail_as_compacted(response.compact_revision);
+        }
         if !matches!(self.phase, Phase::Opening | Phase::Live) {
             return;
+        }
+        if response.created && now.saturating_sub(self.last_activity) > opening_ms {
+            self.history.doubt();
         }
         self.last_activity = now;
         self.progress_requested_at = None;
@@ -312,8 +354,8 @@ impl WatchTracker {
                 false => (0, 0),
             };
             self.backoff_ms = 0;
-            if core::mem::take(&mut self.timed_out.0) {
-                self.probe_if_stale(now);
+            if self.history.is_checking() || !self.history.is_proven() {
+                self.check_history();
             }
             return;
         }
@@ -342,6 +384,47 @@ impl WatchTracker {
         }
     }
 
+    /// Asks whether the store still has what was reported. Events go on meanwhile, and a listing corrects them if not.
+    fn check_history(&mut self) {
+        let range = RangeRequest {
+            key: self.config.key.clone(),
+            range_end: self.config.range_end.clone(),
+            revision: self.revision().max(1),
+            ..RangeRequest::default()
+        };
+        let call = self.caller.call(self.history.start_check(range, &self.known));
+        self.outputs.push_back(Output::Call(call));
+    }
+
+    fn handle_history(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
+        let was_trusted = self.is_live();
+        match self.caller.handle_result(id, answer, now) {
+            None => {}
+            Some(Err(Error::Compacted)) => self.close_and_relist(RelistReason::Compacted),
+            Some(Err(Error::FutureRevision | Error::TooManyOps)) => self.close_and_relist(RelistReason::Behind),
+            Some(Err(error)) => self.fail(error.into()),
+            Some(Ok(response)) if !self.history.finish_check(&response) => self.close_and_relist(RelistReason::Behind),
+            Some(Ok(_)) if !self.is_open() => {}
+            Some(Ok(_)) if !self.history.is_proven() => self.check_history(),
+            // The second half of an audit.
+            Some(Ok(_)) if was_trusted => self.check_by_read(),
+            Some(Ok(_)) if self.timed_out.0 => {
+                self.timed_out.0 = false;
+                self.probe_if_stale(now);
+            }
+            Some(Ok(_)) => {}
+        }
+    }
+
+    /// Fails because the first revision is gone. `compact_revision` is 0 if it is unknown.
+    fn fail_as_compacted(&mut self, compact_revision: i64) {
+        self.outputs.push_back(Output::EndWatch);
+        self.fail(match compact_revision {
+            0 => Error::Compacted.into(),
+            revision => Failure::Compacted(revision),
+        });
+    }
+
     /// Handles a progress notification.
     ///
     /// Before 3.4.25 and 3.5.8, a notification can overtake events (etcd-io/etcd#15220). So the tracker requests a
@@ -368,7 +451,7 @@ impl WatchTracker {
 
     /// Sends a progress request, without extending the timeout of one that is pending.
     pub(super) fn force_progress(&mut self, now: u64) {
-        if self.is_live() {
+        if self.is_open() {
             self.request_progress(self.progress_requested_at.unwrap_or(now));
         }
     }
@@ -410,9 +493,15 @@ impl WatchTracker {
         }
         for event in &events {
             match event.kind {
-                EventType::Put => self.known.insert(event.kv.key.clone(), revision),
-                EventType::Delete => self.known.remove(&event.kv.key),
-            };
+                EventType::Put => {
+                    self.known.insert(event.kv.key.clone(), revision);
+                    self.history.put(&event.kv);
+                }
+                EventType::Delete => {
+                    self.known.remove(&event.kv.key);
+                    self.history.delete(&event.kv.key);
+                }
+            }
         }
         self.next = revision.saturating_add(1);
         self.quiet_from.0 = 0;
@@ -481,7 +570,7 @@ impl WatchTracker {
 
     /// Lists the keys again, because the cluster has lost revisions that may have been reported.
     pub(crate) fn start_over(&mut self) {
-        if !matches!(self.phase, Phase::Listing | Phase::Failed) {
+        if !matches!(self.phase, Phase::Listing | Phase::Failed | Phase::Refused) {
             self.close_and_relist(RelistReason::Behind);
         }
     }
@@ -489,7 +578,7 @@ impl WatchTracker {
     /// Replaces a live watch by one that starts where it stands.
     #[cfg(feature = "grpc")]
     pub(crate) fn reopen(&mut self) {
-        if self.is_live() {
+        if self.is_open() {
             self.outputs.push_back(Output::EndWatch);
             self.open();
         }
@@ -497,21 +586,37 @@ impl WatchTracker {
 
     /// Returns whether a check of the live watch is still open. After the check's read, the watch has missed a change.
     pub(crate) fn is_overdue(&self) -> bool {
-        self.is_live() && self.progress_requested_at.is_some()
+        self.is_open() && self.progress_requested_at.is_some()
     }
 
     /// Checks a silent watch without a progress request: if no key has changed, the watch has missed nothing. Otherwise
     /// it must deliver something before its timeout.
     pub(crate) fn check_by_read(&mut self) {
-        if self.is_live() {
+        if self.is_open() && !self.history.is_checking() {
             self.compare(self.next, 0);
         }
+    }
+
+    /// Checks a watch whose server may skip events: first what it has reported, and then whether that is current.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn audit(&mut self) {
+        match self.history.has_news() {
+            _ if !self.is_live() || self.caller.is_pending() => {}
+            true => self.check_history(),
+            false => self.check_by_read(),
+        }
+    }
+
+    /// Returns whether it has reported events that no check has covered.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn has_unchecked_events(&self) -> bool {
+        self.history.has_news()
     }
 
     /// Records that the stream works, and that it has surely delivered all events up to `revision`; 0 if unknown.
     #[cfg(feature = "grpc")]
     pub(crate) fn confirm(&mut self, revision: i64, now: u64) {
-        if !self.is_live() {
+        if !self.is_open() {
             return;
         }
         self.last_activity = now;
@@ -541,7 +646,7 @@ impl WatchTracker {
         // The count ignores the filter, so it shows deletions.
         let is_unchanged = changes.kvs.is_empty() && changes.count == self.known.len() as i64;
         match self.phase {
-            Phase::Listing | Phase::Failed => {}
+            Phase::Listing | Phase::Failed | Phase::Refused => {}
             _ if changes.header.cluster_id != self.cluster => self.close_and_relist(RelistReason::OtherCluster),
             _ if changes.header.revision < from - 1 => self.close_and_relist(RelistReason::Behind),
             Phase::Checking if is_unchanged => {
@@ -582,7 +687,10 @@ impl WatchTracker {
 
     /// Call this when the watch stream breaks or cannot be opened. `now` is in milliseconds.
     pub fn watch_lost(&mut self, now: u64) {
-        if matches!(self.phase, Phase::Opening | Phase::Live) {
+        if self.phase == Phase::Refused {
+            self.fail_as_compacted(0);
+        } else if matches!(self.phase, Phase::Opening | Phase::Live) {
+            self.history.doubt();
             self.backoff_ms = match self.backoff_ms {
                 // The first retry is almost immediate.
                 0 => MIN_BACKOFF_MS,
@@ -610,6 +718,7 @@ impl WatchTracker {
             (Phase::Live, ..) if self.lag_deadline() <= now => {
                 self.close_and_relist(RelistReason::Behind);
             }
+            (Phase::Refused, ..) if now >= self.last_activity.saturating_add(REFUSAL_MS) => self.fail_as_compacted(0),
             (Phase::Opening, ..) if now >= self.response_deadline() => self.time_out(now),
             (Phase::Live, Some(requested_at), _) if now >= requested_at.saturating_add(self.config.patience_ms) => {
                 self.time_out(now);
@@ -637,6 +746,7 @@ impl WatchTracker {
         let next = match (self.phase, self.progress_requested_at, self.config.progress_ms) {
             (Phase::Down(at), ..) => Some(at),
             (Phase::Opening, ..) => Some(self.response_deadline()),
+            (Phase::Refused, ..) => Some(self.last_activity.saturating_add(REFUSAL_MS)),
             (Phase::Live, Some(requested_at), _) => {
                 let response_deadline = requested_at.saturating_add(self.config.patience_ms);
                 Some(response_deadline.min(self.lag_deadline()))
@@ -673,8 +783,12 @@ impl WatchTracker {
         self.as_of
     }
 
-    /// Returns whether the watch is established, so that changes are reported as they happen.
+    /// Returns whether the watch is established, and the store has confirmed what it reported before a reconnect.
     pub fn is_live(&self) -> bool {
+        self.is_open() && self.history.is_proven()
+    }
+
+    fn is_open(&self) -> bool {
         self.phase == Phase::Live
     }
 

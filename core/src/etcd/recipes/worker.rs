@@ -56,7 +56,7 @@ enum Phase {
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Worker {
-    name: Vec<u8>,
+    pub(super) name: Vec<u8>,
     phase: Phase,
     pub(super) session: Session,
     ids: Snowflake,
@@ -121,6 +121,15 @@ impl Worker {
         }
     }
 
+    /// Abandons the number and its lease, and claims a number again. `now` is the monotonic clock, in milliseconds.
+    pub(crate) fn claim_again(&mut self, now: u64) {
+        self.phase = Phase::Idle;
+        self.session = self.session.successor();
+        self.caller.cancel();
+        self.outputs.clear();
+        self.claim(self.unix_ms(now), now);
+    }
+
     /// Releases the worker number and its unused timestamps, so that the next holder need not wait.
     /// `now` is the monotonic clock, in milliseconds.
     pub fn release(&mut self, now: u64) {
@@ -128,6 +137,7 @@ impl Worker {
             Phase::Idle | Phase::Leaving(_) => {}
             Phase::Held => {
                 self.phase = Phase::Leaving(Output::Released);
+                self.reserved_ms = 0;
                 let key = self.key("number", self.ids.worker);
                 let delete = RequestOp::DeleteRange(DeleteRangeRequest {
                     key,
@@ -271,7 +281,11 @@ impl Worker {
 
     fn choose(&mut self, taken: &[KeyValue], now: u64) {
         let taken: BTreeSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
-        let mut numbers = 0..=max_value(self.ids.config.worker_bits) as u32;
+        // With the number that it has lost, a worker need not wait for another's reserved timestamps to pass.
+        let lost = (self.reserved_ms != 0).then_some(self.ids.worker);
+        let mut numbers = lost
+            .into_iter()
+            .chain(0..=max_value(self.ids.config.worker_bits) as u32);
         let Some(number) = numbers.find(|number| !taken.contains(&*self.key("number", number))) else {
             return self.leave(Output::Failed(Failure::NoNumber), now);
         };
@@ -306,11 +320,15 @@ impl Worker {
             .kvs
             .first()
             .map_or(Some(0), |kv| core::str::from_utf8(&kv.value).ok()?.parse::<u64>().ok());
+        // Any later holder would have changed the reservation. So one that is unchanged covers only this worker's IDs.
+        let is_own = |until: u64| number == self.ids.worker && until == self.reserved_ms;
+        let until = until.map(|until| if is_own(until) { 0 } else { until });
         // This worker's own IDs must keep increasing too.
         match until.and_then(|until| Snowflake::new(self.ids.config, number, until.max(self.ids.last_ms())).ok()) {
             Some(ids) => {
                 self.phase = Phase::Claimed;
                 self.ids = ids;
+                self.reserved_ms = 0;
                 self.token = own.create_revision;
                 self.reserve(now);
             }
@@ -319,7 +337,7 @@ impl Worker {
     }
 
     fn reserve(&mut self, now: u64) {
-        let unix_ms = self.clock.0.saturating_add(now.saturating_sub(self.clock.1));
+        let unix_ms = self.unix_ms(now);
         // IDs can be ahead of the clock. Add only a little to that lead, or it would grow with each new holder.
         self.wanted_ms = unix_ms
             .saturating_add(self.ahead_ms)
@@ -340,6 +358,11 @@ impl Worker {
             failure: [RequestOp::Put(put)].into(),
         };
         self.while_held([RequestOp::Txn(raise)].into());
+    }
+
+    /// Estimates the wall clock from its last reading.
+    fn unix_ms(&self, now: u64) -> u64 {
+        self.clock.0.saturating_add(now.saturating_sub(self.clock.1))
     }
 
     /// Returns the put that stores a reservation. Timestamps are zero-padded, so that byte order is numeric order.

@@ -4,8 +4,10 @@ use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::admission::{Admission, Refusal};
 #[cfg(feature = "grpc")]
 use super::grpc::Call;
 use super::service::{Service, Step};
@@ -16,12 +18,13 @@ use crate::etcd::wire::http::{Body, Head, Method, Piece, Reader};
 use crate::etcd::wire::limits::MAX_TEXT;
 use crate::etcd::wire::status::ErrorStatus;
 use crate::etcd::wire::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch, with_short_nested_headers};
+use crate::secrets::{debug_only, debug_variants};
 
 /// The unsent bytes at which a JSON watch is paused.
 const MAX_UNSENT: u64 = 1 << 20;
 
 /// An action that a [`Front`] asks its driver to perform. Handle outputs in order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub enum FrontOutput {
     /// Write these bytes to the client.
     Send(Vec<u8>),
@@ -38,13 +41,17 @@ pub enum FrontOutput {
     },
 }
 
+debug_variants! { FrontOutput: Close {}, Ask { stream, ask; token }; Send }
+
 /// The gateway's HTTP front end for one connection, for use with a custom backend such as your own Raft group. It
 /// implements the lock and election services itself, with ordinary requests and watches. With the feature `grpc`, the
 /// connection may instead carry one gRPC call.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct Front {
     profile: Profile,
     unknown_names: UnknownNames,
+    /// `None` admits every request, as etcd does.
+    admission: Option<Arc<Admission>>,
     reader: Reader,
     /// The gRPC call, if the connection carries one instead of HTTP.
     #[cfg(feature = "grpc")]
@@ -55,6 +62,8 @@ pub struct Front {
     is_closed: bool,
     outputs: VecDeque<FrontOutput>,
 }
+
+debug_only!(Front { profile, is_closed });
 
 /// The request that is being read or answered.
 #[derive(Clone, Debug, Default)]
@@ -113,6 +122,11 @@ impl Front {
     /// Refuses requests with unknown enum names, whatever the profile. A proxy could not pass them on.
     pub fn refuse_unknown_names(&mut self) {
         self.unknown_names = UnknownNames::Refuse;
+    }
+
+    /// Answers the HTTP requests that `admission` refuses with status 403. A browser cannot send gRPC without TLS.
+    pub fn admit_only(&mut self, admission: Arc<Admission>) {
+        self.admission = Some(admission);
     }
 
     /// Takes the number of bytes that wait because the client does not read. A JSON watch is paused at 1 MiB, and
@@ -274,6 +288,8 @@ impl Front {
         match piece {
             None => return Ok(false),
             Some(Piece::Head(head)) => {
+                // The refusal is no response to this head, so that no page can read it.
+                self.check_admission(&head)?;
                 if head.expects_continue {
                     self.send(b"HTTP/1.1 100 Continue\r\n\r\n".into());
                 }
@@ -297,6 +313,24 @@ impl Front {
             }
         }
         Ok(true)
+    }
+
+    fn check_admission(&self, head: &Head) -> Result<(), ErrorStatus> {
+        let Some(admission) = &self.admission else {
+            return Ok(());
+        };
+        let checked = admission.check(head.host.as_deref(), head.origin.as_deref(), head.fetch_site.as_deref());
+        checked.map_err(|refusal| {
+            let subject = match refusal {
+                Refusal::Host(host) => format!("the host name {host:?}"),
+                Refusal::Page(Some(origin)) => format!("the origin {origin:?}"),
+                Refusal::Page(None) => "a web page's origin".into(),
+            };
+            ErrorStatus::new(
+                7,
+                format!("the proxy refuses {subject}, unless its option `allow` names it"),
+            )
+        })
     }
 
     fn dispatch(&mut self, body: Vec<u8>) -> Result<(), ErrorStatus> {

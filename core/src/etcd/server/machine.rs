@@ -3,31 +3,39 @@
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::admission::Admission;
 use super::front::{Front, FrontOutput};
 use super::standalone::Standalone;
 use crate::etcd::api::{Ask, Profile};
 use crate::etcd::proxy::Proxy;
 use crate::etcd::proxy::upstream::Upstream;
 use crate::etcd::store::Store;
+use crate::etcd::wire::http::split_url;
 use crate::etcd::wire::limits::{LONG_PIPELINE, MAX_PIPELINED, check_nesting};
 use crate::etcd::wire::sockets::{LinkId, Output, Sockets};
 use crate::etcd::wire::status::ErrorStatus;
+use crate::secrets::debug_only;
 
 /// An HTTP server for etcd's JSON gateway, without sockets. It serves a local store or proxies a cluster.
 ///
 /// Call [`accept`](Self::accept) for each client connection, pass incoming bytes to [`received`](Self::received), call
 /// [`tick`](Self::tick) at [`next_tick_ms`](Self::next_tick_ms), and drain [`poll`](Self::poll). Inputs for closed
 /// connections are ignored.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Gateway {
     backend: Backend,
+    /// `None` for a store, which has only test data.
+    admission: Option<Arc<Admission>>,
     fronts: BTreeMap<LinkId, Front>,
     /// The next tick of each front that has a timer.
     timers: BTreeSet<(u64, LinkId)>,
     sockets: Sockets,
 }
+
+debug_only!(Gateway { admission });
 
 #[derive(Clone, Debug)]
 enum Backend {
@@ -43,14 +51,30 @@ impl Gateway {
 
     /// Creates a gateway that forwards requests to the members at `member_urls`, in the order of their indices. Each
     /// request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+    ///
+    /// It refuses requests from web pages, and those for any host name but `localhost` and that of `url`.
     pub fn of_proxy_at(proxy: Proxy, url: &str, member_urls: Vec<String>) -> Self {
+        let mut admission = Admission::default();
+        admission.allow(split_url(url).0);
         let upstream = Upstream::new(proxy, url.into(), member_urls);
-        Self::with_backend(Backend::Proxy(Box::new(upstream)))
+        Self {
+            admission: Some(admission.into()),
+            ..Self::with_backend(Backend::Proxy(Box::new(upstream)))
+        }
+    }
+
+    /// Lets later connections to a proxy come from an origin, such as `https://app.example`, or name a host, such as
+    /// `etcd-proxy`. A store answers all.
+    pub fn allow(&mut self, name: &str) {
+        if let Some(admission) = &mut self.admission {
+            Arc::make_mut(admission).allow(name);
+        }
     }
 
     fn with_backend(backend: Backend) -> Self {
         Self {
             backend,
+            admission: None,
             fronts: BTreeMap::new(),
             timers: BTreeSet::new(),
             sockets: Sockets::default(),
@@ -64,7 +88,8 @@ impl Gateway {
             self.store().map_or(Profile::Latest, |store| store.config().profile),
         );
         let mut front = Front::new(profile);
-        if self.store().is_none() {
+        if let Some(admission) = &self.admission {
+            front.admit_only(Arc::clone(admission));
             front.refuse_unknown_names();
         }
         self.fronts.insert(link, front);

@@ -56,8 +56,10 @@ pub(crate) struct Head {
     pub(crate) expects_continue: bool,
     /// Whether the client speaks HTTP/1.0, which has no chunks.
     is_http_1_0: bool,
-    /// Whether the request comes from a web page.
-    has_origin: bool,
+    /// The headers `Host`, `Origin` and `Sec-Fetch-Site`. Browsers send the last two.
+    pub(crate) host: Option<String>,
+    pub(crate) origin: Option<String>,
+    pub(crate) fetch_site: Option<String>,
     /// The status code, for responses.
     pub(crate) status: u16,
     /// Whether the connection closes after this message.
@@ -200,7 +202,8 @@ fn parse_head<'a>(
     head.requires_leader = has("grpc-metadata-hasleader", "true");
     head.closes = head.is_http_1_0 || has("connection", "close");
     head.expects_continue = !head.is_http_1_0 && has("expect", "100-continue");
-    head.has_origin = values("origin").next().is_some();
+    [head.host, head.origin, head.fetch_site] =
+        ["host", "origin", "sec-fetch-site"].map(|name| values(name).next().map(String::from));
     let expects = body_framing(values("transfer-encoding"), values("content-length"))?;
     Ok(Some((length, head, expects)))
 }
@@ -246,7 +249,7 @@ impl Head {
     /// Encodes a complete response to this request or, if `body` is `None`, the head of a streamed one.
     pub(crate) fn response(&self, status: u16, body: Option<&str>) -> Vec<u8> {
         let reason = if status == 200 { "OK" } else { "Refused" };
-        let cors = if self.has_origin { CORS } else { "" };
+        let cors = if self.origin.is_some() { CORS } else { "" };
         let content_type = match &*self.path {
             "/livez" | "/readyz" | "/metrics" => "text/plain; charset=utf-8",
             _ => "application/json",
@@ -286,7 +289,8 @@ pub(crate) fn request(url: &str, path: &str, token: &str, body: Option<&[u8]>) -
     let method = if path.starts_with("/v3/") { "POST" } else { "GET" };
     let (host, prefix) = split_url(url);
     let prefix = prefix.trim_end_matches('/');
-    let mut head = format!("{method} {prefix}{path} HTTP/1.1\r\nHost: {host}\r\n");
+    // Without `Accept`, etcd takes a request without a token to come from the Common Name of the gateway's certificate.
+    let mut head = format!("{method} {prefix}{path} HTTP/1.1\r\nHost: {host}\r\nAccept: application/json\r\n");
     if !token.is_empty() {
         head += &format!("Authorization: {token}\r\n");
     }

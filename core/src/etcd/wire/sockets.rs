@@ -1,5 +1,6 @@
 //! The connections of a gateway, to its clients and to members, and the outputs for them.
 
+use crate::secrets::debug_variants;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
@@ -7,7 +8,7 @@ use alloc::vec::Vec;
 pub type LinkId = u32;
 
 /// An action that a [`Gateway`](crate::revision::gateway::Gateway) asks its driver to perform. Handle outputs in order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub enum Output {
     /// Connect to a member, then call [`Gateway::connected`](crate::revision::gateway::Gateway::connected) or
     /// [`Gateway::closed`](crate::revision::gateway::Gateway::closed). Only a proxy emits this.
@@ -31,6 +32,8 @@ pub enum Output {
         link: LinkId,
     },
 }
+
+debug_variants! { Output: Connect { link, member }, Send { link; bytes }, Close { link } }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sockets {

@@ -6,12 +6,13 @@ use alloc::vec::Vec;
 use super::events::Event;
 use super::trace::Trace;
 use crate::resp::{Bytes, Value};
+use crate::secrets::debug_variants;
 use crate::sentinel::{Address, ClientId, InstanceKind, LinkId, LinkKind, ScriptId, Ticket};
 #[cfg(doc)]
 use crate::sentinel::{Config, Sentinel};
 
 /// An action for the driver to carry out, or a notification for it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
@@ -94,6 +95,13 @@ pub enum Output {
         /// The ID of the client to disconnect.
         client: ClientId,
     },
+}
+
+debug_variants! {
+    Output: Connect { link, address, kind, instance }, Close { link }, Send { link; argv }, Persist { ticket; lines },
+    Reply { client, value }, RunScript { script, path, args }, KillScript { script }, Resolve { host }, Exit { code },
+    CloseClient { client };
+    Event, Trace
 }
 
 /// The exit status of a script.

@@ -30,7 +30,7 @@ use crate::base::network::{Address, ConnectionIds};
 use crate::base::random::Random;
 use crate::base::time::Time;
 use crate::scene::effects::Effects;
-pub(crate) use acl::user::User;
+pub(crate) use acl::user::{User, digest as password_digest};
 use commands::admin;
 pub(crate) use commands::admin::Interruption;
 pub(crate) use conditions::Condition;

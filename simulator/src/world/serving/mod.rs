@@ -5,6 +5,7 @@ mod failover;
 mod incident;
 pub(super) mod memory;
 mod plans;
+mod secrets;
 mod socket_faults;
 
 use alloc::format;
@@ -13,6 +14,7 @@ use alloc::vec::Vec;
 use super::World;
 use crate::base::error::Error;
 use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::guests::addresses::may_name_port;
 use crate::guests::connections::GuestOutput;
 use crate::kinds::Kind;
 use crate::scene::action::Action;
@@ -60,15 +62,16 @@ impl World {
     }
 
     /// Writes a guest's bytes to a connection. They may be split at any point. Writes to a closed connection are
-    /// ignored.
+    /// ignored. The world gets a stand-in for each password in them, so that its script has none.
     ///
     /// # Errors
     /// [`Error::InvalidAction`] if the connection was never opened.
     pub fn write(&mut self, link: u64, bytes: &[u8]) -> Result<(), Error> {
-        self.record_ports(link, bytes)?;
-        match bytes {
-            [] => Ok(()),
-            _ => self.apply(Action::Guest(link, GuestAction::Write(bytes.into()))),
+        let bytes = self.engine.guests.filter(link, bytes);
+        self.record_ports(link, &bytes)?;
+        match bytes.is_empty() {
+            true => Ok(()),
+            false => self.apply(Action::Guest(link, GuestAction::Write(bytes))),
         }
     }
 
@@ -197,9 +200,9 @@ impl World {
             return Ok(());
         }
         let is_opened = (1..=self.engine.guests.last).contains(&link);
-        let shared = &mut self.engine.guests.shared;
-        let (announced, recorded) = (&shared.ports.numbers, &mut shared.recorded_ports);
-        if !is_opened || announced.is_empty() || *announced == recorded.ports || !recorded.may_name_port(link, bytes) {
+        let shared = &self.engine.guests.shared;
+        let (announced, recorded) = (&shared.ports.numbers, &shared.recorded_ports);
+        if !is_opened || announced.is_empty() || *announced == recorded.ports || !may_name_port(bytes) {
             return Ok(());
         }
         let setting = GuestSetting::Ports(announced.clone());

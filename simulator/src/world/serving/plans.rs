@@ -21,7 +21,8 @@ impl World {
     /// [`Error::InvalidAction`], [`Error::UnknownNode`], [`Error::UnknownClient`].
     pub fn plan(&mut self, after: Time, action: &str) -> Result<(), Error> {
         let (request, action) = split_request(action)?;
-        let action = Action::parse(self.kind(), action).map_err(Error::InvalidAction)?;
+        let mut action = Action::parse(self.kind(), action).map_err(Error::InvalidAction)?;
+        self.hide_secrets(&mut action);
         if let Err(error @ (Error::UnknownNode(_) | Error::UnknownClient(_))) = self.engine.check_action(&action) {
             return Err(error);
         }

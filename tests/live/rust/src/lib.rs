@@ -3,6 +3,7 @@
 pub mod etcd;
 pub mod nodes;
 pub mod sentinels;
+pub mod tls;
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;

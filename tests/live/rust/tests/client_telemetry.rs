@@ -10,6 +10,7 @@ use opentelemetry_sdk::metrics::data::{AggregatedMetrics, MetricData, ResourceMe
 use opentelemetry_sdk::metrics::{InMemoryMetricExporter, SdkMeterProvider};
 use opentelemetry_sdk::trace::{InMemorySpanExporter, SdkTracerProvider};
 use quorate::client::script_hash;
+use quorate_live::etcd::Etcd;
 use quorate_live::port;
 use quorate_live::sentinels::Process;
 use quorate_tokio::{Builder, Telemetry};
@@ -116,4 +117,44 @@ fn calls_get_spans_and_metrics_without_values_or_passwords() {
     let sums: Vec<_> = replies.data_points().map(|point| point.value()).collect();
     assert_eq!(sums, [7]);
     assert!(!format!("{spans:?} {metrics:?}").contains("secret"));
+}
+
+#[tokio::test]
+async fn an_etcd_client_has_spans_and_statistics() -> Result<(), quorate_tokio::etcd::Error> {
+    let Some(server) = Etcd::start("etcd telemetry") else {
+        return Ok(());
+    };
+    let (spans, metrics) = (InMemorySpanExporter::default(), InMemoryMetricExporter::default());
+    let tracers = SdkTracerProvider::builder().with_simple_exporter(spans.clone()).build();
+    let meters = SdkMeterProvider::builder()
+        .with_periodic_exporter(metrics.clone())
+        .build();
+    let tracer = BoxedTracer::new(Box::new(tracers.tracer("quorate")));
+    let etcd = quorate_tokio::etcd::connect([format!("http://127.0.0.1:{}", server.port)])?;
+    etcd.instrument(Telemetry::new(tracer, &meters.meter("quorate")))?;
+    let lock = etcd.lock("secret", 10).await?;
+    etcd.namespace("secret/").put("secret", "secret").await?;
+    etcd.put_with_lease("secret", "secret", 5).await.expect_err("no lease");
+    meters.force_flush().expect("an exporter");
+    lock.release().await?;
+
+    let spans = spans.get_finished_spans().expect("an exporter");
+    let lines = Vec::from_iter(
+        spans
+            .iter()
+            .map(|span| format!("{}{}", span.name, own(&span.attributes))),
+    );
+    assert_eq!(lines, ["Lock", "Put", "Put error.type=lease_not_found"]);
+    assert!(
+        spans[1]
+            .attributes
+            .contains(&KeyValue::new("network.peer.port", i64::from(server.port)))
+    );
+    let metrics = metrics.get_finished_metrics().expect("an exporter");
+    let AggregatedMetrics::U64(MetricData::Sum(replies)) = data(&metrics[0], "quorate.etcd.replies") else {
+        panic!("{metrics:?}")
+    };
+    assert_eq!(Vec::from_iter(replies.data_points().map(|point| point.value())), [2]);
+    assert!(!format!("{spans:?} {metrics:?}").contains("secret"));
+    Ok(())
 }

@@ -48,7 +48,7 @@ async fn use_keys_leases_and_watches(etcd: Etcd) -> Result<(), Error> {
     let revision = team.put_with_lease("a", &large, lease.id).await?;
     assert!(etcd.get("team/a").await? == Some(large));
     assert_eq!(&*team.get_prefix("").await?[0].key, b"a");
-    lease.release().await;
+    lease.release().await?;
     assert_eq!(
         [watch.next().await?.revision, watch.next().await?.revision],
         [revision, revision + 1]
@@ -108,12 +108,12 @@ async fn locks_elections_and_id_workers_work_against_etcd() -> Result<(), Error>
     assert_eq!(&*observer.next().await?.unwrap().value, b"one");
     leader.proclaim("two").await?;
     assert_eq!(&*observer.next().await?.unwrap().value, b"two");
-    leader.release().await;
+    leader.release().await?;
     assert_eq!(observer.next().await?, None);
 
     let worker = || etcd.worker("ids", SnowflakeConfig::default(), 60);
     let workers = [worker().await?, worker().await?];
-    assert_eq!([workers[0].number, workers[1].number], [0, 1]);
+    assert_eq!([workers[0].number(), workers[1].number()], [Some(0), Some(1)]);
     assert!(workers[0].next_id().await.unwrap() < workers[0].next_id().await.unwrap());
     Ok(())
 }
@@ -160,7 +160,7 @@ fn a_client_is_closed_when_its_runtime_shuts_down() {
     let after = async {
         assert_eq!((lock.lost().await, lock.is_held()), (Error::Closed, false));
         assert_eq!(etcd.get("a").await, Err(Error::Closed));
-        lock.release().await;
+        assert_eq!(lock.release().await, Err(Error::Closed));
         etcd.close().await;
     };
     runtime().block_on(async { timeout(Duration::from_secs(30), after).await.expect("nothing hangs") });

@@ -39,6 +39,7 @@ use crate::cluster::{SLOTS, key_slot};
 use crate::command::{Binding, CommandInfo, KeysError, Waits, instead_of};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
+use crate::secrets::debug_only;
 
 /// The request ID of a send that no request waits for. Real IDs start at 1.
 const NO_REQUEST: u64 = 0;
@@ -96,7 +97,7 @@ struct Flight {
 /// }
 /// # Ok::<(), quorate::cluster::RouteError>(())
 /// ```
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Router {
     config: RouterConfig,
@@ -128,6 +129,8 @@ pub struct Router {
     #[cfg_attr(feature = "serde", serde(skip))]
     unconfirmed: BTreeSet<u64>,
 }
+
+debug_only!(Router { config });
 
 /// The default for [`Router::set_answer_timeout_ms`].
 const ANSWER_TIMEOUT: u64 = 10_000;

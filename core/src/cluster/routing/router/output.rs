@@ -9,9 +9,10 @@ use crate::cluster::routing::merge::MergeError;
 use crate::cluster::routing::plan::PlanError;
 use crate::command::Instead;
 use crate::resp::Value;
+use crate::secrets::debug_variants;
 
 /// An output of a [`Router`](super::Router). Carry out the outputs in order.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RouterOutput {
@@ -59,6 +60,12 @@ pub enum RouterOutput {
         /// The ID of the abandoned send.
         id: u64,
     },
+}
+
+debug_variants! {
+    RouterOutput: Send { id, node, replies, readonly; bytes }, Refresh { nodes }, Done { request, reply },
+    Reconnect { node }, Close { id };
+    Changed
 }
 
 /// An error from a cluster router: a request failed, or a call was invalid.

@@ -2,37 +2,38 @@
 //! that stays in flight.
 
 mod keep_alives;
+mod results;
 mod stalls;
+mod window;
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use window::Window;
+
 use super::error::Error;
 use super::machine::{ClusterClient, Stream};
-use super::members::{probe, shows_health};
-use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
+use super::members::probe;
+use super::message::{Attempt, Message, OperationId, Outcome};
+use super::reports::name_of;
 use super::{IdMap, sorted};
-use crate::etcd::api;
-use crate::etcd::api::{ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
+use crate::etcd::api::{Namespace, PutRequest, Request, StreamId, retry};
 
 /// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
 /// cut off, its outcome would be unknown.
 const TRUST_MS: u64 = 1_000;
 /// The gRPC watches that are opened at a time. More would hold up the checks on their connection.
 const MAX_OPENING_WATCHES: u32 = 128;
-const TOO_MANY_WATCHES: &str = "; without gRPC each watch takes a connection, so watch a prefix or use gRPC";
-const MISMATCH: &str = "the response does not match the request";
-
+const TOO_LATE: &str = "the write was not sent, because it had waited for most of its timeout";
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
     /// The time at which the latest call was sent that a healthy member never answered. The network may have dropped
     /// the connections of that time, and a watch cannot tell that from silence.
     stuck_at: Option<u64>,
     all: IdMap<Call>,
-    /// The highest revision in an event or in a response that needed a quorum, since the cluster was last restored.
-    revision: i64,
+    window: Window,
     /// The number of watches that were sent, but are not created yet.
     opening: u32,
     /// The calls that can be sent as soon as there is a member, a token and room.
@@ -64,6 +65,12 @@ pub(crate) enum Owner {
     Watch(OperationId),
     /// A read of a recipe's key in the queue of a lock or an election.
     KeyCheck(OperationId),
+    /// The same read before the lock or the leadership with this token is given up. The revocation of `lease` follows.
+    LastCheck {
+        id: OperationId,
+        token: i64,
+        lease: i64,
+    },
     /// The revocation of a finished recipe's lease, or a grant that was in flight and must be revoked.
     Cleanup(OperationId),
 }
@@ -117,6 +124,12 @@ pub(super) struct Flight {
     heard: (u64, u64),
 }
 
+impl Owner {
+    fn is_user(&self) -> bool {
+        matches!(self, Self::User(_) | Self::Grant(..))
+    }
+}
+
 impl Flight {
     fn active_at(self) -> u64 {
         self.arrived_at.unwrap_or(self.sent_at)
@@ -145,6 +158,21 @@ impl Calls {
 
     pub(super) fn len(&self) -> usize {
         self.all.len()
+    }
+
+    /// Returns the number of the user's own calls.
+    pub(super) fn of_users(&self) -> u64 {
+        self.all.values().filter(|call| call.owner.is_user()).count() as u64
+    }
+
+    /// Returns the name of a call, and the member that has it.
+    pub(super) fn describe(&self, id: OperationId) -> Option<(&'static str, Option<usize>)> {
+        let call = self.all.get(&id)?;
+        let name = match call.owner {
+            Owner::Grant(..) => "Put",
+            _ => name_of(&call.message),
+        };
+        Some((name, call.flight.filter(|it| !it.is_check).map(|it| it.member)))
     }
 
     pub(super) fn ids(&self) -> Vec<OperationId> {
@@ -235,11 +263,17 @@ impl Call {
 impl ClusterClient {
     pub(super) fn add_call(&mut self, owner: Owner, message: Message) -> OperationId {
         let deadline = match owner {
-            Owner::User(_) | Owner::Grant(..) | Owner::Transaction { .. } | Owner::Cleanup(_) => {
-                self.now.saturating_add(self.config.timeout_ms)
-            }
+            Owner::User(_)
+            | Owner::Grant(..)
+            | Owner::Transaction { .. }
+            | Owner::LastCheck { .. }
+            | Owner::Cleanup(_) => self.now.saturating_add(self.config.timeout_ms),
             Owner::Login | Owner::Recipe { .. } | Owner::Watch(_) | Owner::KeyCheck(_) => u64::MAX,
         };
+        self.add_call_until(owner, message, deadline)
+    }
+
+    pub(super) fn add_call_until(&mut self, owner: Owner, message: Message, deadline: u64) -> OperationId {
         let call = Call {
             owner,
             message,
@@ -285,17 +319,12 @@ impl ClusterClient {
 
     /// Fails a user's call because it was cancelled.
     pub(super) fn cancel_call(&mut self, id: OperationId) {
-        let Some(call) = self
-            .calls
-            .all
-            .get(&id)
-            .filter(|call| matches!(call.owner, Owner::User(_) | Owner::Grant(..)))
-        else {
+        let Some(call) = self.calls.all.get(&id).filter(|call| call.owner.is_user()) else {
             return;
         };
         let error = match call.flight {
             Some(flight) if !call.is_idempotent() => {
-                Error::UnknownOutcome(self.describe(flight.member, "cancelled before its response"))
+                Error::unknown(self.describe(flight.member, "cancelled before its response"), None)
             }
             _ => Error::Closed,
         };
@@ -312,8 +341,10 @@ impl ClusterClient {
     }
 
     fn fail_call(&mut self, id: OperationId, error: Error) {
+        let deadline = self.calls.all.get(&id).map_or(0, |call| call.deadline);
         match self.remove_call(id) {
-            Some(Owner::User(_) | Owner::Grant(..)) => self.done(id, Err(error)),
+            Some(Owner::User(_) | Owner::Grant(..)) => self.finish_call(id, Err(error)),
+            Some(Owner::LastCheck { id, lease, .. }) => self.finish_last_check(id, lease, false, deadline),
             Some(Owner::Login) => self.finish_login(Err(error)),
             Some(Owner::Recipe { id, call }) => self.answer_recipe(id, call, Err(error)),
             Some(Owner::Transaction { id, call }) => self.answer_transaction(id, call, error),
@@ -322,6 +353,16 @@ impl ClusterClient {
             Some(Owner::Cleanup(id)) => self.finish_cleanup(id),
             None => {}
         }
+    }
+
+    /// Reports the result of a user's call.
+    fn finish_call(&mut self, id: OperationId, result: Result<Outcome, Error>) {
+        match &result {
+            Ok(_) | Err(Error::Server { .. }) => self.reports.stats.replies += 1,
+            Err(Error::Closed) => {}
+            Err(_) => self.reports.stats.failures += 1,
+        }
+        self.done(id, result);
     }
 
     // ---- sending
@@ -353,8 +394,22 @@ impl ClusterClient {
             if priority == Priority::Limited && !self.has_room(member) {
                 return;
             }
-            self.send_call(id, member);
+            match self.is_too_late(id) {
+                true => self.time_out(id, Error::Unreachable(TOO_LATE.into())),
+                false => self.send_call(id, member),
+            }
         }
+    }
+
+    /// Returns whether a write has waited for so long that its response could hardly arrive in time.
+    fn is_too_late(&self, id: OperationId) -> bool {
+        let least_ms = self.calls.window.least_time_left_ms(self.config.timeout_ms);
+        let call = self.calls.all.get(&id);
+        call.is_some_and(|call| {
+            call.deadline.saturating_sub(self.now) < least_ms
+                && !call.may_be_abandoned()
+                && !matches!(call.owner, Owner::Cleanup(_))
+        })
     }
 
     /// Returns the first waiting call, past the watches if those must wait.
@@ -380,7 +435,8 @@ impl ClusterClient {
     }
 
     fn has_room(&mut self, member: usize) -> bool {
-        *self.members.in_flight(member) < self.config.max_in_flight
+        let is_grpc = self.members.route(member).is_grpc;
+        *self.members.in_flight(member) < self.calls.window.size(self.config.max_in_flight, is_grpc)
     }
 
     fn send_call(&mut self, id: OperationId, member: usize) {
@@ -415,7 +471,7 @@ impl ClusterClient {
             sent_at: self.now,
             arrived_at: None,
             token_generation: self.login.generation,
-            known_revision: self.calls.revision,
+            known_revision: self.revisions.current(),
             is_watching: false,
             heard: (0, 0),
         };
@@ -433,6 +489,9 @@ impl ClusterClient {
         };
         let priority = call.priority();
         call.flight = Some(flight);
+        if !flight.is_check {
+            self.reports.record_peer(id, self.members.route(flight.member).endpoint);
+        }
         self.calls.waiting.remove(&(priority, id));
         *self.members.in_flight(flight.member) += u32::from(priority == Priority::Limited);
         self.calls.opening += u32::from(priority == Priority::Watch);
@@ -456,282 +515,5 @@ impl ClusterClient {
         if let Some(flight) = self.take_flight(id) {
             self.abort_stream(flight.stream);
         }
-    }
-
-    // ---- results
-
-    pub(super) fn handle_call_result(&mut self, id: OperationId, stream: StreamId, incoming: Incoming) {
-        if let Incoming::Watch(response) = incoming {
-            return self.handle_watch_response(id, response);
-        }
-        if let Some(earlier) = self.take_earlier(id, stream) {
-            if !shows_health(&incoming) {
-                self.streams.remove(&stream);
-                return;
-            }
-            self.end_flight(id);
-            self.set_flight(id, earlier);
-        }
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let (needs_quorum, is_token_check) = (call.needs_quorum(), call.is_token_check());
-        if shows_health(&incoming) {
-            self.members.record_response_time(self.now - flight.sent_at);
-        }
-        self.streams.remove(&flight.stream);
-        match incoming {
-            _ if flight.is_check && shows_health(&incoming) => {
-                if flight.target() == self.members.target() && !self.members.route(flight.member).is_grpc {
-                    self.member_confirmed(flight.member);
-                }
-                self.end_flight(id);
-                self.calls.enqueue(id);
-            }
-            _ if is_token_check && shows_health(&incoming) => {
-                self.login.checked(&incoming);
-                self.end_login();
-            }
-            Incoming::Status { code, message } => {
-                self.handle_error(id, api::Error::from_grpc(code, &message), message);
-            }
-            Incoming::TooLarge(cause) => {
-                let error = api::Error::RequestTooLarge;
-                let message = self.describe(flight.member, &cause);
-                self.fail_call(id, Error::Server { error, message });
-            }
-            Incoming::Invalid(cause) => {
-                self.fail_call(id, Error::InvalidResponse(self.describe(flight.member, &cause)));
-            }
-            Incoming::NotSent(cause) | Incoming::Rejected(cause) => self.attempt_failed(id, &cause, false),
-            Incoming::Lost(cause) => self.attempt_failed(id, &cause, true),
-            Incoming::Exhausted(cause) => self.handle_exhaustion(id, cause),
-            Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
-                if needs_quorum && flight.target() == self.members.target() {
-                    self.member_confirmed(flight.member);
-                    self.members.identify(&incoming);
-                }
-                if needs_quorum && let Incoming::Response(response) = &incoming {
-                    self.check_revision(response.header().revision, flight);
-                }
-                self.complete_call(id, incoming);
-            }
-        }
-    }
-
-    /// Notices a restore from backup: a response that needs a quorum is never older than one before its request.
-    fn check_revision(&mut self, revision: i64, flight: Flight) {
-        if (1..flight.known_revision).contains(&revision) {
-            self.calls.revision = 0;
-            for call in self.calls.all.values_mut() {
-                for flight in call.flight.iter_mut().chain(&mut call.earlier) {
-                    flight.known_revision = 0;
-                }
-            }
-            self.handle_restore();
-        }
-        self.calls.revision = self.calls.revision.max(revision);
-    }
-
-    /// Fails a watch that cannot get its own connection. Other calls wait for a free one.
-    fn handle_exhaustion(&mut self, id: OperationId, cause: String) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let is_watch = match call.owner {
-            Owner::Recipe { id, .. } => self.recipe(id).is_ok_and(|recipe| recipe.any_session().is_none()),
-            ref owner => matches!(owner, Owner::Watch(_)),
-        };
-        match is_watch && !flight.is_grpc {
-            true => self.fail_call(
-                id,
-                Error::Rejected(self.describe(flight.member, &(cause + TOO_MANY_WATCHES))),
-            ),
-            false => self.end_attempt(id, &cause, false),
-        }
-    }
-
-    fn in_flight(&self, id: OperationId) -> Option<(&Call, Flight)> {
-        let call = self.calls.all.get(&id)?;
-        Some((call, call.flight?))
-    }
-
-    fn complete_call(&mut self, id: OperationId, incoming: Incoming) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        match (call.owner.clone(), incoming) {
-            (Owner::User(namespace), Incoming::Response(response)) => {
-                self.remove_call(id);
-                self.done(id, Ok(Outcome::Response(namespace.response(response))));
-            }
-            (Owner::Grant(namespace, mut put), Incoming::Response(Response::LeaseGrant(lease))) => {
-                self.end_flight(id);
-                put.lease = lease.id;
-                if let Some(call) = self.calls.all.get_mut(&id) {
-                    call.message = Message::Request(namespace.request(Request::Put(*put)));
-                    call.owner = Owner::User(namespace);
-                    call.own_lease = Some(lease.id);
-                }
-                self.calls.enqueue(id);
-            }
-            (Owner::User(_), Incoming::Raw(body)) => {
-                self.remove_call(id);
-                self.done(id, Ok(Outcome::Raw(body)));
-            }
-            (Owner::Login, Incoming::Token(token)) => {
-                self.remove_call(id);
-                self.finish_login(Ok(token));
-            }
-            (
-                Owner::Recipe { id: recipe, call } | Owner::Transaction { id: recipe, call },
-                Incoming::Response(response),
-            ) => {
-                self.remove_call(id);
-                self.recipe_call_sent(recipe, call, flight.sent_at);
-                self.answer_recipe(recipe, call, Ok(response));
-            }
-            (Owner::KeyCheck(recipe), Incoming::Response(Response::Range(found))) => {
-                self.remove_call(id);
-                self.finish_key_check(recipe, Some(&found));
-            }
-            (Owner::Cleanup(recipe), Incoming::Response(Response::LeaseGrant(lease))) => {
-                self.remove_call(id);
-                self.revoke_lease(recipe, lease.id);
-            }
-            (Owner::Cleanup(recipe), _) => {
-                self.remove_call(id);
-                self.finish_cleanup(recipe);
-            }
-            _ => self.attempt_failed(id, MISMATCH, true),
-        }
-    }
-
-    fn handle_watch_response(&mut self, id: OperationId, response: WatchResponse) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let Owner::Watch(recipe) = call.owner else {
-            return self.attempt_failed(id, MISMATCH, true);
-        };
-        if response.canceled && !flight.is_watching {
-            let error = api::Error::from_grpc(0, &response.cancel_reason);
-            // Some versions of etcd 3.4 deny a watch whose token has expired.
-            let may_be_expired = error == api::Error::PermissionDenied && self.has_user() && !call.has_renewed_token;
-            if may_be_expired {
-                return self.renew_token(id, response.cancel_reason);
-            } else if error.class() != ErrorClass::Final || error == api::Error::PermissionDenied {
-                return self.handle_error(id, error, response.cancel_reason);
-            }
-        }
-        if let Some(call) = self.calls.all.get_mut(&id) {
-            call.flight = Some(Flight {
-                is_watching: true,
-                heard: (self.now, response.header.member_id),
-                arrived_at: None,
-                ..flight
-            });
-        }
-        self.calls.opening -= u32::from(!flight.is_watching);
-        let latest = response.events.last().map_or(0, |event| event.kv.mod_revision);
-        self.calls.revision = self.calls.revision.max(latest);
-        if flight.is_grpc && flight.target() == self.members.target() {
-            self.members.extend_head_start(self.now);
-        }
-        self.deliver_watch_response(recipe, response);
-    }
-
-    fn handle_error(&mut self, id: OperationId, error: api::Error, message: String) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let may_have_run = retry::may_have_run(error);
-        let is_typed_write = matches!(call.message, Message::Request(_)) && !call.is_idempotent();
-        match error.class() {
-            _ if flight.is_watching => self.attempt_failed(id, &message, true),
-            ErrorClass::NeedsToken if self.has_user() && call.priority() != Priority::Login => {
-                self.renew_token(id, message);
-            }
-            ErrorClass::Transient => self.attempt_failed(id, &message, may_have_run),
-            // Code 2 has no meaning of its own, unlike other final errors, whose codes callers need.
-            ErrorClass::Final if error == api::Error::Server(2) && is_typed_write => {
-                self.attempt_failed(id, &message, true);
-            }
-            ErrorClass::Final if may_have_run && !call.may_be_abandoned() => {
-                let message = message + "; the outcome of this write is unknown";
-                self.fail_call(id, Error::Server { error, message });
-            }
-            ErrorClass::Final | ErrorClass::NeedsToken => {
-                if let Some(lease) = call.own_lease {
-                    self.revoke_lease(id, lease);
-                }
-                self.fail_call(id, Error::Server { error, message });
-            }
-        }
-    }
-
-    /// Retries a call with a new token. etcd checks the token before it applies a request, so this is safe for writes.
-    fn renew_token(&mut self, id: OperationId, cause: String) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let is_repeated = call.has_renewed_token;
-        self.login.discard(flight.token_generation);
-        self.end_flight(id);
-        if let Some(call) = self.calls.all.get_mut(&id) {
-            call.has_renewed_token = true;
-        }
-        match is_repeated {
-            true => self.back_off(id, self.describe(flight.member, &cause)),
-            false => self.calls.enqueue(id),
-        }
-    }
-
-    fn attempt_failed(&mut self, id: OperationId, cause: &str, may_have_run: bool) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let is_repeated = call.failures > 0;
-        if flight.is_alone || flight.is_grpc != self.members.route(flight.member).is_grpc {
-            self.check_member();
-        } else if flight.target() == self.members.target() {
-            // Over HTTP/1 the check may take another connection, which may lead to another member.
-            if !flight.is_grpc {
-                self.members.renew(flight.member, self.now);
-            }
-            self.member_failed(flight.member, is_repeated);
-        }
-        self.end_attempt(id, cause, may_have_run);
-    }
-
-    /// Gives up the attempt in flight, and retries the call if that cannot apply it twice.
-    fn end_attempt(&mut self, id: OperationId, cause: &str, may_have_run: bool) {
-        let Some((call, flight)) = self.in_flight(id) else {
-            return;
-        };
-        let cause = self.describe(flight.member, cause);
-        if let (Owner::Watch(recipe), true) = (&call.owner, flight.is_watching) {
-            // Only the recipe knows the revision to resume from.
-            self.lose_watch(*recipe);
-        } else if may_have_run && !call.is_idempotent() {
-            self.fail_call(id, Error::UnknownOutcome(cause));
-        } else {
-            self.end_flight(id);
-            self.back_off(id, cause);
-        }
-    }
-
-    fn back_off(&mut self, id: OperationId, cause: String) {
-        let Some(call) = self.calls.all.get_mut(&id) else {
-            return;
-        };
-        let failures = call.failures;
-        call.failures = failures.saturating_add(1);
-        call.last_error = cause;
-        let retry_at = match call.priority() {
-            Priority::KeepAlive => self.short_backoff_until(failures),
-            _ => self.backoff_until(failures),
-        };
-        self.calls.set_timer(id, retry_at);
     }
 }

@@ -1,11 +1,12 @@
 //! Calls without a response: their deadlines, the checks that they cause, and when they are sent again.
 
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::{Call, Flight, Owner, Priority};
 use crate::etcd::api::StreamId;
 use crate::etcd::client::members::NO_RESPONSE;
-use crate::etcd::client::{ClusterClient, Error, Log, OperationId};
+use crate::etcd::client::{ClusterClient, Error, Event, EventKind, OperationId};
 
 const STALL_MS: u64 = 500;
 /// The longest gap in milliseconds between two parts of a response that counts as still arriving.
@@ -13,8 +14,6 @@ const MAX_GAP_MS: u64 = 2_000;
 /// The number of times that a JSON watch or the check of a connection is sent again without waiting for half the
 /// timeout.
 const QUICK_RETRIES: u32 = 5;
-const HELD_BACK: &str = "a watch gets no response, although other requests do; a proxy must not buffer responses (nginx: proxy_buffering off)";
-
 impl ClusterClient {
     /// Returns the time after which a silent member is probed while it owes a response.
     pub(super) fn stall_ms(&self) -> u64 {
@@ -109,7 +108,7 @@ impl ClusterClient {
                         Some(flight) => self.note_stuck(flight),
                         None => self.note_unanswered(id),
                     }
-                    self.fail_call(id, error);
+                    self.time_out(id, error);
                 }
                 Some(call) if call.timer > self.now => {}
                 Some(Call { flight: None, .. }) => self.calls.enqueue(id),
@@ -121,6 +120,15 @@ impl ClusterClient {
                 None => {}
             }
         }
+    }
+
+    pub(super) fn time_out(&mut self, id: OperationId, error: Error) {
+        if self.calls.all.get(&id).is_some_and(|call| call.owner.is_user()) {
+            self.reports.stats.timeouts += 1;
+        }
+        self.reports
+            .emit(Event::new(EventKind::Timeout, None, Some(&error.to_string())));
+        self.fail_call(id, error);
     }
 
     /// Probes the member of a call that is still in flight, if that member has been silent. Reopens a doubtful watch.
@@ -179,7 +187,7 @@ impl ClusterClient {
         } else if call.failures < quick_retries && is_late {
             let failures = call.failures;
             if failures == QUICK_RETRIES - 1 && !flight.is_check {
-                self.log = Some(Log::Warning(self.describe(flight.member, HELD_BACK)));
+                self.report_member(EventKind::WatchHeldBack, flight.member, None);
             }
             // A member answers these at once, so their connection has probably reached a frozen one.
             if failures > 0 && !flight.is_check && !flight.is_alone {
@@ -195,7 +203,7 @@ impl ClusterClient {
     fn timeout_error(&self, call: &Call) -> Error {
         let members = self.describe_members();
         match call.flight {
-            Some(flight) if !call.is_idempotent() => Error::UnknownOutcome(self.describe(flight.member, NO_RESPONSE)),
+            Some(flight) if !call.is_idempotent() => Error::unknown(self.describe(flight.member, NO_RESPONSE), None),
             Some(flight) if flight.arrived_at.is_some() => {
                 Error::Unreachable(self.describe(flight.member, "only a part of the response has arrived"))
             }

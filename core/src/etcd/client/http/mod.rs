@@ -17,6 +17,7 @@ use crate::etcd::api::document::Json;
 use crate::etcd::wire::fields::Fields;
 use crate::etcd::wire::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use crate::etcd::wire::text::{Envelope, WATCH};
+use crate::secrets::debug_only;
 #[cfg(feature = "grpc")]
 use grpc::Call;
 #[cfg(feature = "grpc")]
@@ -47,7 +48,7 @@ const TLS_REJECTIONS: [&str; 9] = [
 ///
 /// A client from [`with_pools`](ClusterClient::with_pools) can also speak gRPC. Send those requests over HTTP/2, and
 /// call `trailers` instead of `ended` if a response has a gRPC status. Raw calls keep the gateway's paths and JSON.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct HttpClient {
     client: ClusterClient,
     is_browser: bool,
@@ -154,7 +155,11 @@ impl HttpClient {
 
     /// Wraps a client for a web page. Its requests omit the header `Grpc-Metadata-hasleader`, which etcd does not allow
     /// from other origins. Health checks still find a member that has no leader.
-    pub fn for_browser(client: ClusterClient) -> Self {
+    ///
+    /// A browser may send a request twice by itself. So a failed comparison, or a deletion that finds no key, has an
+    /// unknown outcome if the store has changed meanwhile.
+    pub fn for_browser(mut client: ClusterClient) -> Self {
+        client.may_repeat = true;
         Self {
             is_browser: true,
             ..Self::new(client)
@@ -304,7 +309,8 @@ impl HttpClient {
             }
             Message::Watch(request) => (WATCH, request.to_json().into()),
         };
-        let mut headers = Vec::new();
+        // Without this, etcd takes a request without a token to come from the Common Name of the gateway's certificate.
+        let mut headers = Vec::from([("Accept", "application/json".into())]);
         if !attempt.token.0.is_empty() {
             headers.push(("Authorization", attempt.token.0));
         }
@@ -396,6 +402,8 @@ impl HttpClient {
     }
 }
 
+debug_only!(HttpClient { client });
+
 /// Omits the headers and the body, which can hold a token or a password.
 impl fmt::Debug for HttpRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -443,6 +451,12 @@ impl Exchange {
     }
 
     fn foreign(&self, body: &[u8]) -> Incoming {
+        // A server that is not etcd may echo the request, and those for users and logins have a password.
+        let body = match &self.message {
+            Message::Login { .. } => &[],
+            Message::Raw { path, .. } if path.contains("/auth/") => &[],
+            _ => body,
+        };
         let text = String::from_utf8_lossy(&body[..body.len().min(4 * MAX_QUOTED)]);
         let text: String = text.trim().chars().take(MAX_QUOTED).collect();
         let cause = format!("unexpected response with HTTP status {}: {text:?}", self.status);

@@ -9,6 +9,7 @@
 //! - Before 3.4.25 and 3.5.8, the answer to a progress request can overtake events. Later versions send it through a
 //!   watch's own queue. So they do not answer on a stream without watches, and that tells the two kinds apart.
 //! - A stream's keep-alives are served one after the other, so one that waits for a frozen leader holds up the rest.
+//! - Since 3.4.42, 3.5.28 and 3.6.9, a keep-alive that is not permitted ends its whole stream.
 //! - The proxy renews a lease by itself while a stream that has named it is open, and answers only when it does so. Its
 //!   answers therefore come later and later, until all such streams are closed.
 
@@ -17,7 +18,9 @@ use alloc::vec::Vec;
 
 use super::HttpClient;
 use super::grpc::encode_watch;
-use crate::etcd::api::{Request, Response, StreamId, WatchCreateRequest, WatchResponse};
+use crate::etcd::api::{
+    Error, ErrorClass, LeaseKeepAliveRequest, Request, Response, StreamId, WatchCreateRequest, WatchResponse,
+};
 use crate::etcd::client::{Attempt, IdMap, Incoming, Message, Output};
 use crate::etcd::recipes::WatchTracker;
 use crate::etcd::wire::grpc::messages::{Convert, WatchAction, WatchCancelRequest, WatchProgressRequest};
@@ -27,6 +30,9 @@ use crate::etcd::wire::grpc::methods::encode_request;
 const MAX_KEEP_ALIVES: usize = 64;
 /// The time in milliseconds, beyond a round trip, after which an answer to a keep-alive retires its stream.
 const LATE_KEEP_ALIVE_MS: u64 = 100;
+/// The time in milliseconds after a refusal for which each keep-alive gets a stream of its own. The refused one is sent
+/// again sooner.
+const APART_MS: u64 = 5_000;
 /// The shortest interval in milliseconds at which all attempts of a stream learn that data is arriving.
 const ARRIVAL_MS: u64 = 250;
 /// The time in milliseconds by which a health check may overtake a progress request.
@@ -40,6 +46,8 @@ pub(super) struct Shared {
     /// The streams that get the next watch and the next keep-alive; 0 for none.
     for_watches: StreamId,
     for_keep_alives: StreamId,
+    /// The time until which keep-alives share no stream.
+    apart_until: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -100,9 +108,16 @@ impl HttpClient {
             Message::Request(request @ Request::LeaseKeepAlive(lease)) => (Some(lease.id), encode_request(request).1),
             _ => return self.start_call(attempt, None),
         };
-        let carrier = self.shared.find(&attempt, lease).unwrap_or_else(|| {
+        let is_apart = lease.is_some() && self.client.now() < self.shared.apart_until;
+        let shared = if is_apart {
+            None
+        } else {
+            self.shared.find(&attempt, lease)
+        };
+        let carrier = shared.unwrap_or_else(|| {
             let carrier = self.open_stream(attempt, None);
             let previous = match lease {
+                _ if is_apart => core::mem::take(&mut self.shared.for_keep_alives),
                 Some(_) => core::mem::replace(&mut self.shared.for_keep_alives, carrier),
                 None => core::mem::replace(&mut self.shared.for_watches, carrier),
             };
@@ -207,6 +222,8 @@ impl HttpClient {
                 self.check_stream(carrier, is_wanted);
             } else if is_wanted {
                 self.client.with_tracker(attempt, WatchTracker::check_by_read);
+            } else {
+                self.client.audit_if_due(attempt);
             }
         }
     }
@@ -281,12 +298,35 @@ impl HttpClient {
                 }
             }
             failure => {
+                let is_refusal = !stream.keep_alives.is_empty() && is_refusal(&failure);
+                if is_refusal {
+                    self.shared.apart_until = now.saturating_add(APART_MS);
+                }
+                if is_refusal && stream.keep_alives.len() > 1 {
+                    return self.send_keep_alives_apart(id);
+                }
                 let attempts = core::mem::take(&mut stream.attempts);
                 self.remove_stream(id);
                 for attempt in attempts.into_keys() {
                     self.shared.carriers.remove(&attempt);
                     self.client.received(attempt, failure.clone(), now);
                 }
+            }
+        }
+    }
+
+    /// Sends each keep-alive of a stream that etcd has ended again, so that it gets its own answer.
+    fn send_keep_alives_apart(&mut self, id: StreamId) {
+        let Some(stream) = self.shared.streams.remove(&id) else {
+            return;
+        };
+        for (lease, (attempt, _)) in stream.keep_alives {
+            if stream.attempts.contains_key(&attempt) {
+                self.send_grpc(Attempt {
+                    stream: attempt,
+                    message: Message::Request(Request::LeaseKeepAlive(LeaseKeepAliveRequest { id: lease })),
+                    ..stream.head.clone()
+                });
             }
         }
     }
@@ -346,9 +386,18 @@ impl HttpClient {
             }
             None => bytes.extend(cancellation(watch_id)),
         }
+        let is_proxy = !stream.is_member;
         self.write(id, bytes);
         self.client.received(attempt, Incoming::Watch(response), now);
+        if is_proxy {
+            self.client.note_proxy(attempt);
+        }
     }
+}
+
+/// Returns whether etcd has refused one request of a stream, and not its token or the whole stream.
+fn is_refusal(incoming: &Incoming) -> bool {
+    matches!(incoming, Incoming::Status { code, message } if Error::from_grpc(*code, message).class() == ErrorClass::Final)
 }
 
 fn creation(mut request: WatchCreateRequest, attempt: StreamId) -> Vec<u8> {

@@ -7,6 +7,8 @@
 //! A member here is whatever a [`Route`] leads to. Several routes may share an endpoint.
 
 mod fallback;
+mod first_contact;
+mod news;
 mod results;
 
 use alloc::format;
@@ -19,6 +21,7 @@ use super::route::{Protocol, Route};
 use crate::etcd::api;
 use crate::etcd::api::{ErrorClass, RangeRequest, Request, StreamId};
 use fallback::Recheck;
+use news::News;
 
 /// The head start in milliseconds that each probe of a search gets before the next member is probed too.
 const HEAD_START_MS: u64 = 250;
@@ -55,6 +58,7 @@ pub(super) struct Members {
     /// The endpoint in use, if it was found not to speak gRPC.
     fallback: Option<u32>,
     recheck: Recheck,
+    news: News,
 }
 
 #[derive(Clone, Debug)]
@@ -89,6 +93,8 @@ struct Member {
     last_error: Option<ProbeError>,
     /// Whether the last probe of this search failed in a way that a retry cannot fix.
     is_rejected: bool,
+    /// Whether the connection of the last probe of this search was refused or broke.
+    is_unreachable: bool,
     /// The number of requests in flight that count toward the limit.
     in_flight: u32,
 }
@@ -99,6 +105,9 @@ struct Search {
     first: usize,
     width: usize,
     widen_at: u64,
+    started_at: u64,
+    /// The time at which it is given up, if no member has ever answered.
+    deadline: u64,
 }
 
 impl Members {
@@ -147,6 +156,7 @@ impl Members {
             has_spoken_grpc: false,
             fallback: None,
             recheck: Recheck::default(),
+            news: News::default(),
         }
     }
 
@@ -248,6 +258,7 @@ impl Members {
         deadlines
             .chain(retries.filter(|at| *at < u64::MAX))
             .chain(widening.map(|search| search.widen_at))
+            .chain(self.first_contact_deadline())
             .min()
     }
 
@@ -289,6 +300,7 @@ impl ClusterClient {
             for (index, member) in self.members.all.iter_mut().enumerate() {
                 member.failures = 0;
                 member.is_rejected = false;
+                member.is_unreachable = false;
                 if index < self.members.count || index == self.members.current {
                     member.retry_at = 0;
                 }
@@ -297,6 +309,8 @@ impl ClusterClient {
                 first,
                 width: 1,
                 widen_at: self.members.head_start_until(self.now),
+                started_at: self.now,
+                deadline: self.now.saturating_add(self.config.timeout_ms),
             });
         }
     }
@@ -391,8 +405,13 @@ impl ClusterClient {
     }
 
     pub(super) fn describe(&self, member: usize, cause: &str) -> String {
-        let endpoint = self.config.endpoints.get(self.members.route(member).endpoint as usize);
+        let endpoint = self.endpoint_of(member);
         endpoint.map_or_else(|| cause.to_string(), |endpoint| format!("{endpoint}: {cause}"))
+    }
+
+    fn endpoint_of(&self, member: usize) -> Option<&str> {
+        let index = self.members.route(member).endpoint as usize;
+        self.config.endpoints.get(index).map(String::as_str)
     }
 }
 

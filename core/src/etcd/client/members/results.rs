@@ -1,11 +1,12 @@
 //! Acts on the result of a probe: it takes the member, or goes on to the next.
 
 use alloc::format;
+use alloc::string::String;
 
 use super::{PROBE_TIMEOUT_MS, ProbeError, shows_health};
 use crate::etcd::api;
 use crate::etcd::api::{ErrorClass, NO_HANDLER};
-use crate::etcd::client::{ClusterClient, Error, Incoming, Log};
+use crate::etcd::client::{ClusterClient, Error, EventKind, Incoming};
 
 const UNIMPLEMENTED: u32 = 12;
 /// The failed probes of gRPC after which a refusal by the gateway is final. Fewer may only have met dead members.
@@ -24,12 +25,14 @@ impl ClusterClient {
                 self.probe_failed(index, ProbeError::NoResponse, false);
             }
         }
+        self.check_first_contact();
     }
 
     pub(crate) fn handle_probe_result(&mut self, index: usize, incoming: Incoming) {
         let member = &mut self.members.all[index];
         let elapsed_ms = self.now - member.probed_at;
         member.probe = None;
+        member.is_unreachable = matches!(incoming, Incoming::NotSent(_) | Incoming::Lost(_));
         if elapsed_ms < PROBE_TIMEOUT_MS {
             member.timeouts = 0;
         }
@@ -75,12 +78,14 @@ impl ClusterClient {
             }
             Incoming::Lost(cause) => self.probe_failed(index, ProbeError::BrokeAtStart(cause), false),
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
+                self.record_revision(&incoming);
                 self.probe_succeeded(index);
                 if index == self.members.current {
                     self.members.identify(&incoming);
                 }
             }
         }
+        self.check_first_contact();
     }
 
     fn probe_succeeded(&mut self, index: usize) {
@@ -97,6 +102,7 @@ impl ClusterClient {
         if self.members.route(index).is_grpc {
             self.members.reset_fallbacks();
         }
+        self.report_success();
         self.log_protocol();
         if self.members.in_use != self.members.target() {
             self.members.in_use = self.members.target();
@@ -109,12 +115,12 @@ impl ClusterClient {
         let grpc = self.members.grpc_of(self.members.current);
         let fallback = grpc.map(|_| self.member());
         if core::mem::replace(&mut self.members.fallback, fallback) != fallback {
-            let choice = match grpc.map(|grpc| self.members.grpc_error(grpc)) {
+            let choice: String = match grpc.map(|grpc| self.members.grpc_error(grpc)) {
                 Some(None) => "using the JSON gateway, because gRPC has not answered".into(),
                 Some(Some(cause)) => format!("using the JSON gateway, because gRPC fails: {cause}"),
                 None => "using gRPC again".into(),
             };
-            self.log = Some(Log::Info(self.describe(self.members.current, &choice)));
+            self.report_member(EventKind::Protocol, self.members.current, Some(&choice));
         }
     }
 
@@ -122,6 +128,8 @@ impl ClusterClient {
         if self.members.spend_credit(index, self.now) {
             // The fallback's probe decides.
             is_rejected = self.members.all[index].is_rejected;
+        } else {
+            self.report_failure(index, error.cause());
         }
         let retry_at = self.short_backoff_until(self.members.all[index].failures);
         self.members.set_retry(index, retry_at, self.now);

@@ -10,18 +10,32 @@ use crate::etcd::{
     recipes::WatchTracker,
 };
 
+/// The interval in milliseconds at which the events of a watch behind `etcd grpc-proxy` are compared with the store.
+#[cfg(feature = "grpc")]
+const AUDIT_MS: u64 = 60_000;
+
 impl ClusterClient {
-    /// Returns whether a recipe's watch is established on a member that has a quorum, at `now` in milliseconds. After a
-    /// fault this is false within the health interval plus two seconds, even if no timer has run since.
-    pub fn is_live(&self, id: OperationId, now: u64) -> bool {
-        let running = self.recipes.all.get(&id).filter(|running| !running.is_mute);
-        let watch = running.and_then(|running| running.watch);
+    /// Returns whether a recipe's watch is known to be current at `now`, in milliseconds: it is established on a member
+    /// that has a quorum, and the store still has the history that it has reported. After a fault this is false within
+    /// the health interval plus two seconds, even if no timer has run since.
+    ///
+    /// Behind `etcd grpc-proxy`, only reads can show that. The first call starts them, and may be false until they do.
+    pub fn is_live(&mut self, id: OperationId, now: u64) -> bool {
+        let Some(running) = self.recipes.live(id) else {
+            return false;
+        };
+        running.is_asked = true;
         let max_age = self.config.health_interval_ms.saturating_add(PROBE_TIMEOUT_MS);
+        let is_recent = |at: u64| now.saturating_sub(at) <= max_age;
+        let is_proven = match &running.recipe {
+            Client::WatchTracker(tracker) => {
+                tracker.is_live() && (running.audited_at.is_none() || is_recent(tracker.heard_ms()))
+            }
+            _ => running.audited_at.is_none(),
+        };
+        let watch = running.watch.filter(|_| is_proven && !running.is_mute);
         watch.is_some_and(|watch| self.calls.watching_on(watch, self.members.target()).is_some())
-            && self
-                .members
-                .confirmed_at()
-                .is_some_and(|at| now.saturating_sub(at) <= max_age)
+            && self.members.confirmed_at().is_some_and(is_recent)
     }
 
     /// Ends every lock, candidacy and worker number, and lists every watch again, because the cluster has gone back to
@@ -51,6 +65,32 @@ impl ClusterClient {
             quiet.push((flight.stream, true));
         } else if let Client::WatchTracker(tracker) = &mut running.recipe {
             tracker.check_by_read();
+        }
+    }
+
+    /// Records that `etcd grpc-proxy` has created the watch on this stream.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn note_proxy(&mut self, stream: StreamId) {
+        if let Some(running) = self.watcher(stream).and_then(|id| self.recipes.live(id)) {
+            running.audited_at = Some(self.now);
+        }
+    }
+
+    /// Compares a watch behind that proxy with the store: often if its user relies on `is_live`, and otherwise only to
+    /// find skipped events.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn audit_if_due(&mut self, stream: StreamId) {
+        let Some(running) = self.watcher(stream).and_then(|id| self.recipes.live(id)) else {
+            return;
+        };
+        let interval_ms = match &running.recipe {
+            _ if running.is_asked => self.config.health_interval_ms / 2,
+            Client::WatchTracker(tracker) if tracker.has_unchecked_events() => AUDIT_MS,
+            _ => return,
+        };
+        if let Some(audited_at) = running.audited_at.as_mut().filter(|at| self.now - **at >= interval_ms) {
+            *audited_at = self.now;
+            self.with_tracker(stream, WatchTracker::audit);
         }
     }
 

@@ -3,6 +3,7 @@
 #[cfg(feature = "grpc")]
 mod catch_up;
 mod health;
+mod holders;
 mod wait_limit;
 
 use alloc::collections::{BTreeSet, VecDeque};
@@ -13,9 +14,8 @@ use super::error::Error;
 use super::machine::{ClusterClient, Phase};
 use super::message::{Message, OperationId, Outcome, Output};
 use super::{IdMap, sorted};
-use crate::etcd::api::{
-    Compare, KeyValue, LeaseRevokeRequest, Namespace, RangeRequest, RangeResponse, Request, Response, WatchResponse,
-};
+use crate::etcd::api::{self, Compare, KeyValue, LeaseRevokeRequest, Namespace, Request, Response, WatchResponse};
+use crate::etcd::recipes::tracker::MAX_OPENING_MS;
 use crate::etcd::recipes::{Call, CallFailure, Client, EndReason, Failure, Output as Event, Session};
 
 /// The size in bytes of a recipe's unread events at which its watch is closed until the user catches up.
@@ -50,6 +50,11 @@ struct Running {
     is_paused: bool,
     /// Whether a read has shown a change that the watch missed, and no watch has delivered anything since.
     is_mute: bool,
+    /// Whether the user has asked if the watch is live.
+    is_asked: bool,
+    /// `Some` while the watch is behind `etcd grpc-proxy`: the time at which it was last compared with the store.
+    audited_at: Option<u64>,
+    tenure: holders::Tenure,
     #[cfg(feature = "grpc")]
     catch_up: catch_up::CatchUp,
     /// The reason that the recipe no longer runs.
@@ -69,6 +74,12 @@ impl Recipes {
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
         self.timers.first().map(|(at, _)| *at)
+    }
+
+    /// Returns the number of running recipes that `is_counted` accepts.
+    pub(super) fn count(&self, is_counted: impl Fn(&Client) -> bool) -> u64 {
+        let live = self.all.values().filter(|running| running.error.is_none());
+        live.filter(|running| is_counted(&running.recipe)).count() as u64
     }
 
     /// Returns a recipe that has neither failed nor stopped.
@@ -101,8 +112,9 @@ impl ClusterClient {
     /// for example with [`Mutex::lock`](crate::etcd::recipes::Mutex::lock), or later through
     /// [`update`](Self::update). `now` is in milliseconds.
     ///
-    /// An STM transaction has the timeout of a call. Other recipes wait for a member without a deadline, but one that
-    /// has its lease fails with `session_expired` if an outage outlasts that.
+    /// An STM transaction has the timeout of a call. Other recipes wait for a member without a deadline, once
+    /// any has answered this client. One that has its lease fails with `session_expired` if an outage outlasts that,
+    /// but a worker that has had a number claims another.
     ///
     /// # Errors
     /// [`Error::InvalidArgument`] for a watch cache, and for a lock or a candidate that does not own its session.
@@ -120,6 +132,9 @@ impl ClusterClient {
             _ => {}
         }
         let running = Running {
+            tenure: holders::Tenure::new(&recipe, self.revisions),
+            is_asked: false,
+            audited_at: None,
             recipe,
             namespace: namespace.clone(),
             calls: Vec::new(),
@@ -214,22 +229,9 @@ impl ClusterClient {
         }
     }
 
-    /// Returns whether a recipe holds its lease, lock, leadership or worker number at `now`, in milliseconds. This is
-    /// false from the moment that the lease may have expired, even if no timer has run since.
-    pub fn is_held(&self, id: OperationId, now: u64) -> bool {
-        let Ok(recipe) = self.recipe(id) else { return false };
-        let is_first = match recipe {
-            Client::Mutex(mutex) => mutex.is_held(),
-            Client::Election(election) => election.is_leader(),
-            Client::Worker(worker) => worker.number().is_some(),
-            _ => true,
-        };
-        let now = now.max(self.now);
-        is_first && recipe.any_session().is_some_and(|session| session.is_valid(now))
-    }
-
     pub(super) fn stop_recipe(&mut self, id: OperationId) {
         let now = self.now;
+        self.end_if_expired(id);
         let Some(running) = self.recipes.all.get_mut(&id).filter(|running| !running.is_cancelled) else {
             return;
         };
@@ -281,12 +283,20 @@ impl ClusterClient {
             && running.recipe.any_session().is_some_and(Session::is_alive);
         let is_comparison = result.is_ok()
             && matches!(running.recipe.asked(call), Some(Request::Range(range)) if range.min_mod_revision != 0);
+        if is_renewal {
+            running.tenure.refusal = result.as_ref().err().cloned();
+        }
         let answer = match result {
             Ok(response) => Ok(running.namespace.response(response)),
             Err(Error::UnknownOutcome(_)) => Err(CallFailure::Lost),
             Err(Error::Server { error, .. }) if is_recoverable(error) => Err(error.into()),
             // As in the Go client, a holder keeps trying for as long as its lease lasts.
             Err(_) if is_renewal => Err(CallFailure::Lost),
+            // A running worker has no caller who could start it again once the client has the new password.
+            Err(Error::Server {
+                error: api::Error::AuthFailed,
+                ..
+            }) if running.tenure.has_held && matches!(running.recipe, Client::Worker(_)) => Err(CallFailure::Lost),
             Err(error) => return self.fail_recipe(id, error),
         };
         let now = self.now;
@@ -309,37 +319,6 @@ impl ClusterClient {
         }
     }
 
-    /// Reads the key of a holder or a waiter. If someone deletes it, it has lost its place although its lease lives on.
-    fn start_key_check(&mut self, id: OperationId) {
-        let Some(running) = self.recipes.live(id).filter(|running| running.key_check.is_none()) else {
-            return;
-        };
-        let Some(Compare { key, .. }) = presence(&running.recipe) else {
-            return;
-        };
-        let request = running.namespace.request(Request::Range(RangeRequest {
-            key,
-            keys_only: true,
-            ..RangeRequest::default()
-        }));
-        let call = self.add_call(Owner::KeyCheck(id), Message::Request(request));
-        if let Some(running) = self.recipes.live(id) {
-            running.key_check = Some(call);
-        }
-    }
-
-    pub(super) fn finish_key_check(&mut self, id: OperationId, found: Option<&RangeResponse>) {
-        let Some(running) = self.recipes.live(id) else { return };
-        running.key_check = None;
-        // A recipe that has acquired its lock again since the read has a later key.
-        if let (Some(found), Some(guard)) = (found, presence(&running.recipe))
-            && found.header.revision >= guard.create_revision
-            && !found.kvs.iter().any(|kv| kv.create_revision == guard.create_revision)
-        {
-            self.fail_recipe(id, Failure::SessionExpired.into());
-        }
-    }
-
     pub(super) fn answer_transaction(&mut self, id: OperationId, call: u64, error: Error) {
         match error {
             Error::UnknownOutcome(_) => self.fail_recipe(id, error),
@@ -352,11 +331,15 @@ impl ClusterClient {
         let (response, now) = (running.namespace.watched(response), self.now);
         // A proxy confirms a watch by itself.
         running.is_mute &= response.created;
+        if response.created {
+            running.audited_at = None;
+        }
         if response.canceled {
             self.end_watch(id);
         }
+        let opening_ms = self.members.with_round_trips(MAX_OPENING_MS, 3);
         self.drive(id, |recipe| match recipe {
-            Client::WatchTracker(tracker) => tracker.take_response(response, now),
+            Client::WatchTracker(tracker) => tracker.take_response(response, opening_ms, now),
             other => other.watched(&response, now),
         });
         if let Some(running) = self.recipes.live(id).filter(|running| running.backlog > MAX_BACKLOG) {
@@ -398,6 +381,9 @@ impl ClusterClient {
     }
 
     fn handle_event(&mut self, id: OperationId, event: Event) {
+        if let Err(error) = self.observe_event(id, &event) {
+            return self.fail_recipe(id, error);
+        }
         let Some(running) = self.recipes.live(id) else { return };
         match event {
             Event::Call(call) => self.add_recipe_call(id, call),
@@ -449,7 +435,15 @@ impl ClusterClient {
 
     /// Ends a recipe, and revokes its lease so that its keys do not block others until they expire.
     pub(super) fn fail_recipe(&mut self, id: OperationId, error: Error) {
+        if error != Error::Closed && self.recipes.live(id).is_some() {
+            self.report_loss(id, &error);
+        }
+        if error == Failure::SessionExpired.into() && self.claim_again(id) {
+            return;
+        }
         let Some(running) = self.recipes.live(id) else { return };
+        let is_released = error == Error::Closed && running.tenure.has_held && self.phase == Phase::Open;
+        let own_key = presence(&running.recipe).filter(|_| is_released);
         running.error = Some(error);
         // Cancelling has already woken its reader.
         let was_cancelled = running.is_cancelled;
@@ -483,15 +477,16 @@ impl ClusterClient {
         if !was_cancelled {
             self.outputs.push_back(Output::Ready { id });
         }
-        if lease != 0 {
-            self.revoke_lease(id, lease);
+        match own_key {
+            _ if lease == 0 => {}
+            Some(own_key) => self.start_last_check(id, own_key, lease),
+            None => self.revoke_lease(id, lease),
         }
         self.remove_if_stopped(id);
     }
 
     pub(super) fn revoke_lease(&mut self, id: OperationId, lease: i64) {
-        let revoke = Request::LeaseRevoke(LeaseRevokeRequest { id: lease });
-        self.add_call(Owner::Cleanup(id), Message::Request(revoke));
+        self.add_call(Owner::Cleanup(id), revocation(lease));
     }
 
     pub(super) fn finish_cleanup(&mut self, id: OperationId) {
@@ -504,10 +499,14 @@ impl ClusterClient {
     fn remove_if_stopped(&mut self, id: OperationId) {
         let running = self.recipes.all.get(&id);
         if running.is_some_and(|running| running.is_cancelled && !running.is_revoking) {
-            self.recipes.all.remove(&id);
-            self.done(id, Ok(Outcome::Stopped));
+            let loss = self.recipes.all.remove(&id).and_then(Running::into_loss);
+            self.done(id, loss.map_or(Ok(Outcome::Stopped), Err));
         }
     }
+}
+
+fn revocation(lease: i64) -> Message {
+    Message::Request(Request::LeaseRevoke(LeaseRevokeRequest { id: lease }))
 }
 
 /// Returns the comparison that a recipe's key still exists, if it is in the queue of a lock or an election.
@@ -521,8 +520,11 @@ fn presence(recipe: &Client) -> Option<Compare> {
 
 /// Returns whether a recipe has its own reaction to this error. Any other error ends it, with the server's message.
 fn is_recoverable(error: crate::etcd::api::Error) -> bool {
-    use crate::etcd::api::Error::{Compacted, FutureRevision, LeaseExists, LeaseNotFound};
-    matches!(error, Compacted | FutureRevision | LeaseExists | LeaseNotFound)
+    use crate::etcd::api::Error::{Compacted, FutureRevision, LeaseExists, LeaseNotFound, TooManyOps};
+    matches!(
+        error,
+        Compacted | FutureRevision | LeaseExists | LeaseNotFound | TooManyOps
+    )
 }
 
 /// Returns the approximate memory of an event, in bytes.

@@ -271,6 +271,13 @@ fn token_of(change: u64) -> String {
     alloc::format!("token.{change}")
 }
 
+/// Returns whether the value of a header is empty, or has the form of this server's tokens.
+#[cfg(feature = "grpc")]
+pub(super) fn is_token(value: &str) -> bool {
+    let token = value.trim().trim_start_matches("Bearer ");
+    token.is_empty() || token.strip_prefix("token.").is_some_and(|it| it.parse::<u64>().is_ok())
+}
+
 fn permission(kind: PermissionType, key: &[u8], end: Option<&[u8]>) -> Fields {
     let range_end = match end {
         None => &[0][..],

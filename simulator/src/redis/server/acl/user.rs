@@ -234,7 +234,8 @@ fn after_wildcard(kind: &str, items: &str) -> String {
     )
 }
 
-fn digest(password: &[u8]) -> String {
+/// Returns the SHA-256 of a password, as ACL rules have it.
+pub(crate) fn digest(password: &[u8]) -> String {
     hmac_sha256::Hash::hash(password)
         .map(|byte| format!("{byte:02x}"))
         .concat()
