@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -50,8 +51,12 @@ def test_example(language, code, prints, tmp_path, monkeypatch):
     for folder, package in (("tests", "quorate"), *(("bindings-js", name) for name in ("ioredis", "bullmq", "@opentelemetry"))):
         (tmp_path / "node_modules" / package).symlink_to(ROOT / folder / "node_modules" / package)
     name, lines = commands(language, code)
-    with Servers("etcd", real_time=True) if "localhost:2379" in code else Servers("redis") as server:
-        (tmp_path / name).write_text(re.sub("localhost:[26]379", f"127.0.0.1:{server.port}", code), "utf-8")
+    with ExitStack() as stack:
+        for address, system in ("localhost:2379", "etcd"), ("localhost:6379", "redis"):
+            if address in code:
+                server = stack.enter_context(Servers(system, real_time=system == "etcd"))
+                code = code.replace(address, f"127.0.0.1:{server.port}")
+        (tmp_path / name).write_text(code, "utf-8")
         for line in lines:
             ran = subprocess.run(line, cwd=tmp_path, capture_output=True, text=True, timeout=120, check=False)
             assert ran.returncode == 0, ran.stdout + ran.stderr
