@@ -4,8 +4,9 @@ use std::io::{Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::thread;
 
-/// The most bytes that a connection gets from the server. Some connections are cut during the handshake, but not all.
-const MAX_BYTES: usize = 900;
+/// The most bytes that a connection gets from the server. Some connections are cut during the handshake or the `INFO`
+/// after their first write, which take up to 1,000 bytes together, but not all.
+const MAX_BYTES: usize = 1_650;
 
 /// Starts a proxy for the loopback port `server`, and returns the proxy's port.
 ///
