@@ -207,7 +207,22 @@ def writes_run_at_most_once(history: History, index: Index) -> Findings:
                 yield operation.worker, f"{tag} ran, but its caller was told that it did not: {runs[0]} of {operation}"
 
 
+def _is_confirming_session(operation: Operation) -> bool:
+    return operation.kind == "session" and operation.commands[-1][0] == "WAIT"
+
+
+def _has_reached_wait(operation: Operation) -> bool:
+    """A session records only its last result, and goes on to `WAIT` only after its write has succeeded."""
+    if not _is_confirming_session(operation):
+        return False
+    if operation.failure:
+        return "WAIT" in operation.failure.message
+    return not is_error(operation.reply) or any(word in operation.reply["error"] for word in ("WAIT", "UNBLOCKED"))
+
+
 def _denies_running(operation: Operation, tag: str) -> bool:
+    if _has_reached_wait(operation):
+        return False
     if operation.failure:
         return not operation.failure.may_be_done
     return operation.has_reply and not any(tag in argv and not is_rejection(reply) for argv, reply in answers(operation))
@@ -288,7 +303,10 @@ def calls_do_not_end_early(history: History, index: Index) -> Findings:
             connected_at.setdefault(operation.worker, operation.end)
         if operation.kind in ("fork", "node") or operation.start < connected_at.get(operation.worker, inf):
             continue
-        if not operation.failure or operation.end - operation.start > TIMEOUT + waits(operation) - ROUNDING:
+        # Each command of a session has its own deadline, so its write may end before its `WAIT` has begun.
+        is_before_wait = _is_confirming_session(operation) and not _has_reached_wait(operation)
+        limit = TIMEOUT + (0 if is_before_wait else waits(operation))
+        if not operation.failure or operation.end - operation.start > limit - ROUNDING:
             continue
         # A call without a deadline ends, unsent, when it has had no connection for the timeout.
         if waits(operation) == inf and operation.failure.code == "timed_out" and not operation.failure.may_be_done:
@@ -537,13 +555,11 @@ def surplus_connections(history: History) -> Findings:
         if count > MAX_IDLE_CONNECTIONS:
             yield worker, f"{count} idle connections to {server} stay open"
     for (worker, name), count in Counter((one.worker, name) for one in remaining for name in one.subscriptions).items():
-        # A sentinel may be frozen, so a second one is listened to.
-        has_spare = (
-            len({one.server for one in remaining if one.is_sentinel and one.worker == worker and name in one.subscriptions}) > 1
-        )
+        # Only the sentinel that leads a failover announces its start, so each is listened to.
+        sentinels = {one.server for one in remaining if one.is_sentinel and one.worker == worker and name in one.subscriptions}
         if name.startswith(TAG_PREFIX):
             yield worker, f"the subscription {name} outlives its end"
-        elif count > 1 + has_spare + len(HASH_TAGS) * (name == KEY_EVENTS and history.topology == "cluster"):
+        elif count > max(1, len(sentinels)) + len(HASH_TAGS) * (name == KEY_EVENTS and history.topology == "cluster"):
             yield worker, f"{count} connections for {name} stay open"
 
 

@@ -64,6 +64,23 @@ def test_only_an_indefinitely_blocking_call_may_fail_as_unsent_at_the_client_tim
         assert story.breaks(checker.calls_do_not_end_early) == is_early
 
 
+@pytest.mark.parametrize(
+    ("outcome", "is_denied"),
+    [
+        ({"reply": 0}, False),
+        ({"reply": {"error": "UNBLOCKED force unblock"}}, False),
+        ({"failure": Failure("timed_out", "did not answer WAIT in time", False)}, False),
+        ({"reply": {"error": "READONLY"}}, True),
+        ({"failure": NOT_SENT}, True),
+    ],
+)
+def test_a_session_s_write_has_succeeded_if_the_result_is_that_of_its_wait(outcome, is_denied):
+    story = Story()
+    story.call(WRITE, ["WAIT", "1", "200"], kind="session", **outcome)
+    story.wire(WRITE, 1)
+    assert story.breaks(checker.writes_run_at_most_once) == is_denied
+
+
 def test_an_outage_counts_from_the_last_reply_of_a_server():
     story, pop = Story(), ["BLPOP", "queue", "#3", "0"]
     story.call(READ, start=0, end=0.5, reply=[])
@@ -385,8 +402,8 @@ def test_idle_connections_are_closed():
     assert story.breaks(checker.connections_are_bounded)
 
 
-@pytest.mark.parametrize(("sentinels", "is_wrong"), [([7, 8], False), ([7, 7], True), ([7, 8, 9], True)])
-def test_at_most_two_different_sentinels_are_listened_to(sentinels, is_wrong):
+@pytest.mark.parametrize(("sentinels", "is_wrong"), [([7, 8], False), ([7, 7], True), ([7, 8, 9], False), ([7, 8, 8], True)])
+def test_each_sentinel_is_listened_to_at_most_once(sentinels, is_wrong):
     story = Story()
     for number, server in enumerate(sentinels, 2):
         story.connections.append(Connection(number, WORKER, server, 0, is_sentinel=True, subscriptions=["+switch-master"]))
