@@ -112,7 +112,7 @@ def answers(operation: Operation) -> list[tuple[Argv, Any]]:
         return []
     if operation.kind in ("call", "fork", "script", "node"):
         return [(operation.commands[0], operation.reply)]
-    if operation.kind == "session" and operation.commands[-1][0] == "WAIT":
+    if _is_confirming_session(operation):
         return [(operation.commands[-1], operation.reply)]
     commands = [argv for argv in operation.commands if argv[0] not in ("WATCH", "MULTI", "EXEC")]
     if isinstance(operation.reply, list) and len(operation.reply) == len(commands):
