@@ -201,3 +201,38 @@ fn a_wait_does_not_count_the_replicas_of_a_node_that_its_key_has_left() {
         }
     }
 }
+
+#[test]
+fn a_write_whose_node_has_refused_the_login_is_not_sent_on_a_connection_that_becomes_free() {
+    let mut net = connected(CLUSTER);
+    pipeline(&mut net, &["SET bar 1", "WAIT 1 9"]);
+    assert_eq!(results(net.settle(&mut holding)), ["OK"]);
+    let blocked = *net.links.keys().last().unwrap();
+    net.hello = "-WRONGPASS invalid username-password pair\r\n";
+    pipeline(&mut net, &["SET bar 2", "WAIT 1 9"]);
+    assert_eq!(results(net.settle(&mut holding)), ["refused"; 2]);
+    net.hello = "%0\r\n";
+    net.client.received(blocked, b":1\r\n", net.now).unwrap();
+    assert_eq!(results(net.wait(3_000, &mut up)), ["1"]);
+    assert!(!net.asked.contains(&"a:1: SET bar 2".into()), "{:?}", net.asked);
+}
+
+#[test]
+fn a_session_waits_for_a_redirected_write_whatever_its_first_socket_has_carried() {
+    for redirect in ["-MOVED 5061 b:1\r\n", "-ASK 5061 b:1\r\n"] {
+        let mut net = connected(CLUSTER);
+        for _ in 0..20 {
+            pipeline(&mut net, &["SET bar 1", "SET bar 1", "WAIT 1 9"]);
+            net.settle(&mut up);
+        }
+        let mut moved = |address: &str, command: &str| match (address, command) {
+            ("a:1", "SET bar 2") => Some(redirect.into()),
+            _ => up(address, command),
+        };
+        let session = net.client.session();
+        for (command, reply) in [("SET bar 2", "OK"), ("WAIT 1 9", "1")] {
+            net.client.submit_in(session, &argv(command)[0], net.now).unwrap();
+            assert_eq!(results(net.settle(&mut moved)), [reply], "{redirect}");
+        }
+    }
+}

@@ -156,18 +156,16 @@ impl Routed {
         Some(pending)
     }
 
-    /// Cancels a request in the router, and returns it if it was there.
-    pub(crate) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
+    /// Cancels a request in the router, and returns it if it was there. See [`Router::withdraw_sends`] for `withdraw`.
+    pub(crate) fn cancel(
+        &mut self,
+        request: u64,
+        withdraw: impl FnMut(u64, &Address) -> bool,
+    ) -> Option<PendingRequest> {
         let router_request = self.router_request(request)?;
+        self.router.withdraw_sends(router_request, withdraw);
         _ = self.router.cancel(router_request);
         self.finish(router_request)
-    }
-
-    /// Like [`Router::withdraw_sends`], for a caller's request.
-    pub(crate) fn withdraw_sends(&mut self, request: u64, withdraw: impl FnMut(u64, &Address) -> bool) {
-        if let Some(router_request) = self.router_request(request) {
-            self.router.withdraw_sends(router_request, withdraw);
-        }
     }
 
     /// Lets the next tick end a request, as its deadline would.

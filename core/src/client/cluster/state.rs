@@ -99,9 +99,18 @@ impl Cluster {
         Some(pending.request)
     }
 
-    /// Cancels a request that has started, and returns it if it was there.
-    pub(crate) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
-        let pending = self.routed.cancel(request).or_else(|| self.waits.remove(request))?;
+    /// Cancels a request that has started, and returns it if it was there. Nothing of it is sent afterwards.
+    pub(crate) fn cancel(&mut self, request: u64, connections: &mut Connections) -> Option<PendingRequest> {
+        let withdraw = |send, node: &Address| {
+            let mut of_node = connections
+                .iter_mut()
+                .filter(|other| !other.has_callers() && other.address == *node);
+            of_node.any(|connection| connection.queue.cancel_unsent(send))
+        };
+        let pending = self
+            .routed
+            .cancel(request, withdraw)
+            .or_else(|| self.waits.remove(request))?;
         self.pipelines.finished(&pending);
         self.pipelines.cancelled(&pending);
         Some(pending)
@@ -228,16 +237,6 @@ impl Cluster {
             .map_err(Error::Cluster)
     }
 
-    /// Takes a request's unsent commands out of their nodes' queues. Cancel the request afterwards.
-    pub(crate) fn withdraw_sends(&mut self, request: u64, connections: &mut Connections) {
-        self.routed.withdraw_sends(request, |send, node| {
-            let mut of_node = connections
-                .iter_mut()
-                .filter(|other| !other.has_callers() && other.address == *node);
-            of_node.any(|connection| connection.queue.cancel_unsent(send))
-        });
-    }
-
     /// Checks the order of an answered send. If it overtook an earlier command, returns a substitute reply for the
     /// router.
     pub(crate) fn check_order(
@@ -263,7 +262,7 @@ impl Cluster {
                     .into(),
             ));
         }
-        self.cancel(pending.request);
+        self.cancel(pending.request, connections);
         self.fail(pending, Error::OutOfOrder, connections, outbox);
         Some(Value::Null)
     }
@@ -282,8 +281,7 @@ impl Cluster {
             && let Some((requests, held_back)) = self.pipelines.remove(first)
         {
             for request in requests {
-                self.withdraw_sends(request, connections);
-                failed.extend(self.cancel(request).map(|_| request));
+                failed.extend(self.cancel(request, connections).map(|_| request));
             }
             failed.extend(held_back);
         }

@@ -244,7 +244,7 @@ impl Client {
             .filter(|send| !cluster.routed.router().is_split(send.request));
         let requests = sends.filter_map(|send| cluster.request_of(send.request));
         for pending in requests.copied().collect::<Vec<_>>() {
-            if cluster.cancel(pending.request).is_some() {
+            if cluster.cancel(pending.request, &mut self.connections).is_some() {
                 cluster.fail(&pending, error.clone(), &mut self.connections, &mut self.outbox);
             }
         }

@@ -95,7 +95,7 @@ impl Client {
             false => error,
         };
         cluster.refresh(self.now);
-        cluster.cancel(pending.request);
+        cluster.cancel(pending.request, &mut self.connections);
         self.fail_routed(&pending, error);
     }
 }

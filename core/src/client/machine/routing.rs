@@ -79,7 +79,7 @@ impl Client {
         let Some(result) = result.map(|reply| cluster.waits.replied(request, reply)).transpose() else {
             return;
         };
-        match (cluster.cancel(request), result) {
+        match (cluster.cancel(request, &mut self.connections), result) {
             (Some(_), Ok(reply)) => self.outbox.push(Queued::reply(request, &reply)),
             (Some(pending), Err(error)) => self.fail_routed(&pending, error),
             (None, _) => {}
@@ -99,17 +99,10 @@ impl Client {
         }
     }
 
-    /// Takes a request's unsent commands out of their nodes' queues. Cancel the request afterwards.
-    pub(super) fn withdraw_sends(&mut self, request: u64) {
-        if let Some(cluster) = &mut self.cluster {
-            cluster.withdraw_sends(request, &mut self.connections);
-        }
-    }
-
-    /// Cancels a request that is in no connection's queue. Returns whether it was found.
+    /// Cancels a request that the router has, or that its pipeline holds back. Returns whether it was found.
     pub(super) fn cancel_routed(&mut self, request: u64) -> bool {
         let Some(cluster) = &mut self.cluster else { return false };
-        cluster.cancel(request).is_some() || cluster.pipelines.cancel(request)
+        cluster.cancel(request, &mut self.connections).is_some() || cluster.pipelines.cancel(request)
     }
 
     pub(super) fn tick_router(&mut self) {

@@ -227,8 +227,8 @@ impl Client {
     /// command would be retried, and the session has written nothing.
     pub(super) fn restarts_session(&self, index: usize, redirect: &Redirect) -> bool {
         let connection = &self.connections[index];
-        let has_not_written = connection.session().is_some_and(|id| connection.socket.last_write < id);
-        has_not_written
+        connection.session().is_some()
+            && !connection.has_written
             && match redirect {
                 Redirect::ReadOnly => {
                     !matches!(self.config.servers, Servers::One(_))

@@ -224,7 +224,6 @@ impl Client {
             cluster.pipelines.remove(requests.start);
         }
         for request in requests.clone() {
-            self.withdraw_sends(request);
             self.cancel_routed(request);
             self.forget(request);
         }
@@ -554,7 +553,6 @@ impl Client {
             return Err(unknown);
         }
         self.forget(request);
-        self.withdraw_sends(request);
         if let Some(release) = self.requests.releases.remove(request) {
             self.repeat_release(&release.argv);
         }

@@ -193,9 +193,8 @@ impl Session {
         if cx.connections[old].socket.is_outdated {
             cx.connections.drain(old);
         }
-        self.has_written_elsewhere |=
-            matches!(purpose, Purpose::Session(id) if cx.connections[old].socket.last_write > id);
         let (slot, has_written) = (cx.connections[old].slot, cx.connections[old].has_written);
+        self.has_written_elsewhere |= has_written;
         let connection = &mut cx.connections[new];
         connection.purpose = purpose;
         connection.slot = slot;
