@@ -122,8 +122,8 @@ export class IdWorker extends Holder {
   }
 
   /**
-   * Returns the next ID. It waits first if its timestamp is not due, or for a lost number. It is rejected with the code `unreachable` while it has
-   * had no number for longer than the client's timeout.
+   * Returns the next ID. It waits first if its timestamp is not due, or for etcd to confirm its number. It is rejected with the code
+   * `unreachable` while that has taken longer than the client's timeout.
    */
   async nextId(): Promise<bigint> {
     for (;;) {

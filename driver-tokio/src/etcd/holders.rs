@@ -113,10 +113,10 @@ impl IdWorker {
         self.operation.update(number).ok()?
     }
 
-    /// Returns the next ID. It waits first if its timestamp is not due, or up to the timeout for a lost number.
+    /// Returns the next ID. It waits first if its timestamp is not due, or up to the timeout for etcd to confirm its number.
     ///
     /// # Errors
-    /// [`IdError::NoNumber`] while it has had no number for longer, or once it has ended; [`lost`](Self::lost) then has the
+    /// [`IdError::NoNumber`] while that has taken longer, or once it has ended; [`lost`](Self::lost) then has the
     /// reason. Other variants if the wall clock is out of range.
     pub async fn next_id(&self) -> Result<u64, IdError> {
         loop {

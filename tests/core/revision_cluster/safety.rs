@@ -3,7 +3,9 @@
 use quorate::revision::client::{IdError, Observer, SnowflakeConfig, Worker};
 use quorate::revision::cluster::{ClusterClient, Config, Outcome};
 use quorate::revision::gateway::{HttpClient, HttpFailure};
-use quorate::revision::{Compare, CompareTarget, LeaseRevokeRequest, PutRequest, Request, RequestOp, TxnRequest};
+use quorate::revision::{
+    Compare, CompareTarget, LeaseGrantRequest, LeaseRevokeRequest, PutRequest, Request, RequestOp, TxnRequest,
+};
 
 use super::{LOGIN, PUT, Reaction, Rig, get, lock, put, tracker, with_login};
 
@@ -187,6 +189,50 @@ fn worker(rig: &mut Rig) -> u64 {
     rig.start(worker)
 }
 
+/// Returns a worker's ID, or `None` if it has to wait.
+fn next_id(rig: &mut Rig, worker: u64) -> Option<u64> {
+    match rig.http.client_mut().generate_id(worker, UNIX_MS + rig.now, rig.now) {
+        Ok(Err(IdError::Wait(_))) => None,
+        result => Some(result.unwrap().unwrap()),
+    }
+}
+
+#[test]
+fn a_restore_that_erases_a_claim_repeats_no_id() {
+    for restored_at in (2_000..3_000).step_by(70) {
+        let mut old = Rig::new(|_| Reaction::Serve);
+        let mut new = Rig::new(|_| Reaction::Serve);
+        let (first, mut ids) = (worker(&mut old), std::collections::BTreeSet::new());
+        while old.now < restored_at {
+            old.run(10);
+            ids.extend(next_id(&mut old, first));
+        }
+        assert!(ids.len() > 90);
+        // The restored store gives the same number, at the same revision, to another lease.
+        new.run(old.now);
+        new.store
+            .lease_grant(&LeaseGrantRequest { ttl: 60, id: 0 }, new.now)
+            .unwrap();
+        let (second, mut counts) = (worker(&mut new), [0, 0]);
+        for _ in 0..400 {
+            for (index, worker) in [second, first].into_iter().enumerate() {
+                let (rig, other) = if index == 0 {
+                    (&mut new, &mut old)
+                } else {
+                    (&mut old, &mut new)
+                };
+                rig.run(10);
+                if let Some(id) = next_id(rig, worker) {
+                    assert!(ids.insert(id), "restored at {restored_at}, repeated at {}", rig.now);
+                    counts[index] += 1;
+                }
+                other.store = rig.store.clone();
+            }
+        }
+        assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
+    }
+}
+
 #[test]
 fn workers_that_lose_their_numbers_go_on_without_a_repeated_id() {
     let mut rig = Rig::new(|_| Reaction::Serve);
@@ -199,8 +245,8 @@ fn workers_that_lose_their_numbers_go_on_without_a_repeated_id() {
         }
         for worker in workers {
             // Each gets its own number back, and so need not wait for another's reservation.
-            let id = rig.http.client_mut().generate_id(worker, UNIX_MS + rig.now, rig.now);
-            assert!(ids.insert(id.unwrap().unwrap()));
+            let id = next_id(&mut rig, worker);
+            assert!(id.map_or(round % 70 < 20, |id| ids.insert(id)), "round {round}");
         }
     }
     assert_eq!(rig.http.client().stats().leases_lost, 27);
@@ -210,12 +256,18 @@ fn workers_that_lose_their_numbers_go_on_without_a_repeated_id() {
 fn a_worker_without_a_number_waits_for_the_timeout_and_then_fails_until_etcd_is_back() {
     let mut rig = Rig::new(|_| Reaction::Serve);
     let id = worker(&mut rig);
+    rig.run(1_000);
     let mut generate = |reaction, wait_ms| {
         rig.react = Box::new(move |_| reaction);
         rig.run(wait_ms);
+        _ = rig.http.client_mut().generate_id(id, UNIX_MS + rig.now, rig.now);
+        rig.run(0);
         let result = rig.http.client_mut().generate_id(id, UNIX_MS + rig.now, rig.now);
         result.map(|id| id.map(drop)).map_err(|error| error.code())
     };
+    assert_eq!(generate(Reaction::Serve, 0), Ok(Ok(())));
+    assert_eq!(generate(Reaction::Ignore, 900), Ok(Ok(())));
+    assert_eq!(generate(Reaction::Ignore, 100), Ok(Err(IdError::Wait(1))));
     assert_eq!(generate(Reaction::Ignore, 9_000), Ok(Err(IdError::Wait(20))));
     assert_eq!(generate(Reaction::Ignore, 10_000), Err("unreachable"));
     assert_eq!(generate(Reaction::Serve, 10_000), Ok(Ok(())));

@@ -142,9 +142,9 @@ class IdWorker:
         return self._running.is_held
 
     async def next_id(self) -> int:
-        """Returns the next ID. It waits first if its timestamp is not due, or for a lost number.
+        """Returns the next ID. It waits first if its timestamp is not due, or for etcd to confirm its number.
 
-        Raises `RevisionError` (code ``unreachable``) while it has had no number for longer than the client's timeout.
+        Raises `RevisionError` (code ``unreachable``) while that has taken longer than the client's timeout.
         """
         while True:
             try:

@@ -228,6 +228,11 @@ impl Worker {
         (self.phase == Phase::Held).then_some(self.ids.worker)
     }
 
+    /// Returns the comparison that the number's key still exists, if one is held.
+    pub(crate) fn presence(&self) -> Option<Compare> {
+        Some(self.created(self.number()?, self.token))
+    }
+
     /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.caller.asked(id).or(self.session.asked(id))
@@ -375,9 +380,16 @@ impl Worker {
     }
 
     fn while_held(&mut self, success: Vec<RequestOp>) {
-        let compare = [self.created(self.ids.worker, self.token)].into();
+        let created = self.created(self.ids.worker, self.token);
+        // After a restore from backup, another worker's key may have the same revision.
+        let leased = Compare {
+            key: created.key.clone(),
+            target: CompareTarget::Lease,
+            lease: self.session.lease(),
+            ..Compare::default()
+        };
         self.call(Request::Txn(TxnRequest {
-            compare,
+            compare: [created, leased].into(),
             success,
             failure: Vec::new(),
         }));

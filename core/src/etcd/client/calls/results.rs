@@ -171,7 +171,7 @@ impl ClusterClient {
             }
             (Owner::KeyCheck(recipe), Incoming::Response(Response::Range(found))) => {
                 self.remove_call(id);
-                self.finish_key_check(recipe, Some(&found));
+                self.finish_key_check(recipe, Some((&found, flight.sent_at)));
             }
             (
                 Owner::LastCheck {

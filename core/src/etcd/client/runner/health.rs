@@ -47,7 +47,6 @@ impl ClusterClient {
                     tracker.start_over();
                     false
                 }
-                Client::Worker(worker) => worker.number().is_some(),
                 other => super::presence(other).is_some(),
             });
             if has_key == Some(true) {

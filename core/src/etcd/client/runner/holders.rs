@@ -4,15 +4,14 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::proof::Proof;
 use super::{Running, presence, revocation};
-use crate::etcd::api::{Compare, Namespace, RangeRequest, RangeResponse, Request};
+use crate::etcd::api::{Compare, KeyValue, Namespace, RangeRequest, RangeResponse, Request};
 use crate::etcd::client::calls::Owner;
 use crate::etcd::client::revisions::Revisions;
 use crate::etcd::client::{ClusterClient, Error, Event, EventKind, Message, OperationId};
-use crate::etcd::recipes::{Client, Failure, IdError, Output, RelistReason, Session};
+use crate::etcd::recipes::{Client, Failure, Output, RelistReason, Session};
 
-/// The suggested retry delay in milliseconds while a worker claims a number again.
-const CLAIM_MS: u64 = 20;
 /// The owner of a revocation that no operation waits for. No operation has this ID.
 const NO_OPERATION: OperationId = 0;
 
@@ -23,7 +22,8 @@ pub(super) struct Tenure {
     floor: i64,
     pub(super) has_held: bool,
     /// The time of the loss that was reported, unless a worker has a number again.
-    lost_at: Option<u64>,
+    pub(super) lost_at: Option<u64>,
+    pub(super) proof: Proof,
     /// The error of the latest keep-alive, if it had one.
     pub(super) refusal: Option<Error>,
 }
@@ -36,6 +36,7 @@ impl Tenure {
             floor: if has_lease { 0 } else { revisions.highest() },
             has_held: false,
             lost_at: None,
+            proof: Proof::default(),
             refusal: None,
         }
     }
@@ -68,30 +69,6 @@ impl ClusterClient {
         is_first && recipe.any_session().is_some_and(|session| session.is_valid(now))
     }
 
-    /// Returns the next ID of a running worker. `unix_ms` is the wall clock, and `now` the client's, in milliseconds.
-    ///
-    /// # Errors
-    /// The inner result has those of [`Worker::next_id`](crate::etcd::recipes::Worker::next_id), and
-    /// [`IdError::Wait`] while the worker claims a number again. The outer one has [`Error::Unreachable`] while that has
-    /// taken longer than the timeout, or the recipe's [`error`](Self::error) if it no longer runs.
-    pub fn generate_id(&mut self, id: OperationId, unix_ms: u64, now: u64) -> Result<Result<u64, IdError>, Error> {
-        self.set_time(now);
-        self.end_if_expired(id);
-        let generate = |recipe: &mut Client| match recipe {
-            Client::Worker(worker) => Ok(worker.next_id(unix_ms, now)),
-            _ => Err(Error::InvalidArgument("only a worker generates IDs")),
-        };
-        let result = self.update(id, now, generate)??;
-        match self.recipes.live(id).and_then(|running| running.tenure.lost_at) {
-            None => Ok(result),
-            Some(lost_at) if self.now - lost_at < self.config.timeout_ms => Ok(Err(IdError::Wait(CLAIM_MS))),
-            Some(_) => Err(Error::Unreachable(match self.describe_members() {
-                causes if causes.is_empty() => "the worker has lost its number, and has no other yet".into(),
-                causes => format!("the worker has lost its number; {causes}"),
-            })),
-        }
-    }
-
     /// Records and reports a recipe's event.
     ///
     /// # Errors
@@ -115,6 +92,7 @@ impl ClusterClient {
             return Err(Error::StaleToken { token, seen });
         }
         running.tenure.has_held = true;
+        running.tenure.proof = Proof::of_claim(self.now);
         if running.tenure.lost_at.take().is_some() {
             self.reports
                 .emit(event_of(&running.recipe, EventKind::NumberClaimed, None));
@@ -173,6 +151,9 @@ impl ClusterClient {
             return false;
         };
         worker.claim_again(self.now);
+        if let Some(call) = running.key_check.take() {
+            self.remove_call(call);
+        }
         self.remove_recipe_calls(id, |_, _| true);
         if lease != 0 {
             self.revoke_lease(NO_OPERATION, lease);
@@ -196,14 +177,19 @@ impl ClusterClient {
         }
     }
 
-    pub(crate) fn finish_key_check(&mut self, id: OperationId, found: Option<&RangeResponse>) {
+    /// Handles the response to that read and the time at which it was sent, or its failure.
+    pub(crate) fn finish_key_check(&mut self, id: OperationId, result: Option<(&RangeResponse, u64)>) {
         let Some(running) = self.recipes.live(id) else { return };
         running.key_check = None;
+        let (Some((found, sent_at)), Some(guard)) = (result, presence(&running.recipe)) else {
+            return;
+        };
+        let lease = running.recipe.any_session().map(Session::lease);
+        let is_own = |kv: &KeyValue| kv.create_revision == guard.create_revision && Some(kv.lease) == lease;
+        if found.kvs.iter().any(is_own) {
+            running.tenure.proof.renew(sent_at, self.now, &self.members);
         // A recipe that has acquired its lock again since the read has a later key.
-        if let (Some(found), Some(guard)) = (found, presence(&running.recipe))
-            && found.header.revision >= guard.create_revision
-            && !found.kvs.iter().any(|kv| kv.create_revision == guard.create_revision)
-        {
+        } else if found.header.revision >= guard.create_revision {
             self.fail_recipe(id, Failure::SessionExpired.into());
         }
     }
@@ -254,7 +240,6 @@ impl ClusterClient {
 fn key_check(key: Vec<u8>, namespace: &Namespace) -> Message {
     Message::Request(namespace.request(Request::Range(RangeRequest {
         key,
-        keys_only: true,
         ..RangeRequest::default()
     })))
 }

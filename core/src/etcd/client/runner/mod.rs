@@ -4,6 +4,7 @@
 mod catch_up;
 mod health;
 mod holders;
+mod proof;
 mod wait_limit;
 
 use alloc::collections::{BTreeSet, VecDeque};
@@ -509,11 +510,12 @@ fn revocation(lease: i64) -> Message {
     Message::Request(Request::LeaseRevoke(LeaseRevokeRequest { id: lease }))
 }
 
-/// Returns the comparison that a recipe's key still exists, if it is in the queue of a lock or an election.
+/// Returns the comparison that a recipe's key still exists, if it has a worker number or is in a queue.
 fn presence(recipe: &Client) -> Option<Compare> {
     match recipe {
         Client::Mutex(mutex) => mutex.presence(),
         Client::Election(election) => election.presence(),
+        Client::Worker(worker) => worker.presence(),
         _ => None,
     }
 }
