@@ -131,6 +131,8 @@ mod sentinel_bare;
 mod sentinel_commands;
 #[path = "sentinel_convergence.rs"]
 mod sentinel_convergence;
+#[path = "sentinel_data.rs"]
+mod sentinel_data;
 #[path = "sentinel_disk.rs"]
 mod sentinel_disk;
 #[path = "sentinel_failover.rs"]

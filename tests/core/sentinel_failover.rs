@@ -5,7 +5,7 @@ use std::assert_matches;
 
 use crate::sentinels as world;
 
-use quorate::sentinel::{EventKind, FailoverState, MasterConfig, Output, ReplicaRefusal, Trace};
+use quorate::sentinel::{EventKind, FailoverState, MasterConfig, Output, Profile, ReplicaRefusal, Trace};
 use world::{MASTER, World, run_id, seat_config, sentinel_port, text};
 
 /// One master with replicas, and one sentinel whose word is enough.
@@ -435,7 +435,7 @@ fn a_replica_with_stale_info_is_not_promoted() {
 }
 
 #[test]
-fn a_sentinel_restarted_during_a_long_outage_finds_no_eligible_replica() {
+fn a_compat_sentinel_restarted_during_a_long_outage_finds_no_eligible_replica() {
     // The trap of a late restart: its knowledge of the outage is young, so the replicas' links seem down for too long.
     let late = |restart: bool| {
         let mut world = alone(1, |config| config.failover_timeout = 60_000);
@@ -448,7 +448,7 @@ fn a_sentinel_restarted_during_a_long_outage_finds_no_eligible_replica() {
             let lines = world.seats[0].lines.clone();
             world.kill_sentinel(0);
             let mut config = seat_config(0, 1);
-            config.trace = true;
+            config.profile = Profile::Compat;
             world.add_sentinel(config, &lines);
             world.run_for(10_000);
             return world.told(1, EventKind::AbortNoGoodSlave).len();

@@ -252,11 +252,13 @@ fn a_silent_link_is_reconnected() {
 }
 
 #[test]
-fn a_reconnect_is_attempted_once_per_ping_period() {
+fn a_master_that_is_down_gets_one_reconnect_per_ping_period() {
     let mut world = World::new(0, 1, 2);
     world.redis.get_mut(&MASTER).unwrap().dead = true;
+    world.until(0, EventKind::Sdown, 5_000);
+    let down_at = world.now;
     world.run_for(10_000);
-    let tries = world.sent_to(0, MASTER, 0, "CLIENT SETNAME");
+    let tries = world.sent_to(0, MASTER, down_at, "CLIENT SETNAME");
     let tries: Vec<_> = tries.iter().filter(|sent| sent.1.ends_with("-cmd")).collect();
     assert!((9..=10).contains(&tries.len()), "{}", tries.len());
 }

@@ -259,7 +259,7 @@ pub unsafe extern "C" fn quorate_sentinel_config_init(
             master_count: 0,
             max_instances: core.max_instances as u64,
             timing: quorate_sentinel_timing::of(&core.timing),
-            profile: quorate_sentinel_profile::QUORATE_SENTINEL_COMPAT as u32,
+            profile: quorate_sentinel_profile::QUORATE_SENTINEL_STRICT as u32,
             port: core.port,
             announce_port: 0,
             resolve_hostnames: core.resolve_hostnames.into(),

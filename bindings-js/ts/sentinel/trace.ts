@@ -9,13 +9,14 @@ interface Silence {
 }
 
 /** {@core sentinel::DownReason} */
-export type DownReason = Kind<"silent" | "reports_replica" | "rebooted", Silence>;
+export type DownReason = "lost_data" | Kind<"silent" | "reports_replica" | "rebooted", Silence>;
 
 /** {@core sentinel::ReplicaRefusal} */
 export type ReplicaRefusal =
   | "down"
   | "disconnected"
   | "priority_zero"
+  | "no_data"
   | Kind<"silent" | "link_down_too_long", Silence>
   | Kind<"info_too_old", { elapsed: number | null; limit: number }>;
 

@@ -42,7 +42,9 @@ pub struct Redis {
     /// Stopped: nothing is answered, and connections stay.
     pub stopped: bool,
     /// For how long it says that its link to the master is down, if that is not to follow from the world.
-    pub link_down_seconds: Option<u64>,
+    pub link_down_seconds: Option<i64>,
+    /// Further lines of its INFO.
+    pub more_info: String,
     /// Whether a new replica of it finishes its synchronization.
     pub syncs: bool,
     /// Whether it does what SLAVEOF says.
@@ -158,6 +160,7 @@ impl World {
             dead: false,
             stopped: false,
             link_down_seconds: None,
+            more_info: String::new(),
             syncs: true,
             obeys: true,
             refuses_info: false,
@@ -584,7 +587,7 @@ impl World {
     pub fn info(&mut self, port: u16) -> String {
         let now = self.now;
         let redis = &self.redis[&port];
-        let mut info = format!("# Server\r\nrun_id:{}\r\n# Replication\r\n", redis.run_id);
+        let mut info = format!("# Server\r\nrun_id:{}\r\n{}# Replication\r\n", redis.run_id, redis.more_info);
         let Some(master) = redis.master else {
             let replicas = self
                 .redis
@@ -614,7 +617,7 @@ impl World {
         }
         let down = redis.link_down_seconds.or(redis
             .down_since
-            .map(|since| u64::try_from((now - since) / 1_000).unwrap()));
+            .map(|since| (now - since) / 1_000));
         info.push_str(&format!(
             "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:{master}\r\nmaster_link_status:{}\r\n",
             if up { "up" } else { "down" }

@@ -10,7 +10,7 @@ import pytest
 from sentinels import NAME, Group, Sentinel, Server, eventually, group
 
 SOON = 2_000
-"""In milliseconds. A sentinel may take a second to connect to a new master, and counts that as silence."""
+"""In milliseconds. A real sentinel may take a second to connect to a new master, and counts that as silence."""
 NEVER = 600_000
 """In milliseconds: a sentinel with this `down-after` notices nothing by itself."""
 

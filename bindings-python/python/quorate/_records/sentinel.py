@@ -138,7 +138,7 @@ class Config:  # {@core sentinel::Config} Its constructor raises `SettingError` 
     """The IP address at which others reach this sentinel. `announce_ip` overrides it. Default 127.0.0.1."""
     port: int = 26379  # {@core}
     """The port at which others reach this sentinel. `announce_port` overrides it. Default 26379."""
-    profile: Profile = Profile.COMPAT  # {@core}
+    profile: Profile = Profile.STRICT  # {@core}
     """The rules for epochs and votes. Default `Profile.COMPAT`."""
     masters: Sequence[MasterConfig] = ()  # {@core}
     """The masters to monitor from the start. `SENTINEL MONITOR` and configuration lines can add more. A master

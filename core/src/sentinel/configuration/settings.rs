@@ -23,7 +23,7 @@ pub struct Config {
     /// The port at which others reach this sentinel. [`announce_port`](Self::announce_port) overrides it. Default
     /// 26379.
     pub port: u16,
-    /// The rules for epochs and votes. Default [`Profile::Compat`].
+    /// The rules of failovers. Default [`Profile::Strict`].
     pub profile: Profile,
     /// The masters to monitor from the start. `SENTINEL MONITOR` and configuration lines can add more. A master removed
     /// with `SENTINEL REMOVE` stays removed after a restart, because the persisted lines record the removal.
@@ -67,7 +67,7 @@ impl Config {
             seed,
             ip: "127.0.0.1".to_owned(),
             port: 26379,
-            profile: Profile::Compat,
+            profile: Profile::Strict,
             masters: Vec::new(),
             announce_ip: None,
             announce_port: None,
@@ -127,20 +127,18 @@ pub(crate) fn is_run_id(text: &str) -> bool {
     text.len() == 40 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
 }
 
-/// The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
+/// The rules of failovers: those of Redis, or stricter ones without its known faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
-    /// The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
-    /// Concurrent failovers of several masters therefore interfere, and one outage may have two leaders
-    /// (redis/redis#12865). Also, a leader that learns of a newer configuration may assign that epoch to the replica
-    /// that it promoted itself.
-    #[default]
+    /// The behaviour of Redis, for simulations and comparisons. It can promote an empty replica, let a restarted master
+    /// empty its replicas, and elect two leaders for one outage (redis/redis#12865).
     Compat,
-    /// Stricter rules: votes are requested and counted in the epoch of the failover attempt, so there is at most one
-    /// leader per master and epoch. A newer configuration is adopted as a whole and ends an older failover, so there is
-    /// one master per epoch. This is safe alongside real sentinels, but the guarantees need all sentinels to use it.
+    /// There is at most one leader and one master per epoch. A replica without the data is never promoted, and a master
+    /// that restarts without it is failed over. This is safe alongside real sentinels, but the guarantees need all
+    /// sentinels to use it.
+    #[default]
     Strict,
 }
 

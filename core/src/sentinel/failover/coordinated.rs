@@ -2,7 +2,7 @@
 //!
 //! The commands and their order follow a recording of a Valkey 9.1 sentinel.
 
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 
 use crate::sentinel::failover::state::FailoverState;
 use crate::sentinel::machine::{Millis, Sentinel};
@@ -12,8 +12,7 @@ use crate::sentinel::monitoring::instance::Flags;
 impl Sentinel {
     /// Returns whether an instance's last INFO showed support for `FAILOVER`, which Redis has since 6.2.
     pub(crate) fn supports_handover(&self, index: usize) -> bool {
-        let info = self.instances[index].info.as_ref();
-        info.is_some_and(|text| Info::parse(&String::from_utf8_lossy(text)).failover_state.is_some())
+        self.instances[index].with_info(|info| info.failover_state.is_some())
     }
 
     pub(crate) fn note_failover_state(&mut self, index: usize, info: &Info<'_>) {

@@ -2,6 +2,8 @@
 
 use core::cmp::Ordering;
 
+use super::lost_data::has_history;
+use crate::sentinel::configuration::settings::Profile;
 use crate::sentinel::machine::{Millis, NEVER, Sentinel};
 use crate::sentinel::monitoring::instance::{Flags, Instance};
 use crate::sentinel::reports::trace::{ReplicaRefusal, Trace};
@@ -67,6 +69,9 @@ impl Sentinel {
             let elapsed = (replica.info_refresh != NEVER).then_some(elapsed);
             return Some(ReplicaRefusal::InfoTooOld { elapsed, limit });
         }
+        if self.config.profile == Profile::Strict && self.lacks_data(index) {
+            return Some(ReplicaRefusal::NoData);
+        }
         // A sentinel that started late has seen only part of the outage, and may find no eligible replica.
         let known = if down {
             now.saturating_sub(master.s_down_since)
@@ -76,6 +81,31 @@ impl Sentinel {
         let limit = known.saturating_add(state.config.down_after.saturating_mul(10));
         let elapsed = replica.replica.link_down_time;
         (elapsed > limit).then_some(ReplicaRefusal::LinkDownTooLong { elapsed, limit })
+    }
+
+    fn lacks_data(&self, index: usize) -> bool {
+        let replica = &self.instances[index];
+        let master = &self.instances[self.groups[replica.group].master];
+        if master.is(Flags::LOST_DATA) {
+            return !master.with_info(|restarted| self.has_lost_writes(index, restarted));
+        }
+        // One that has restarted from its snapshot has never had a link either.
+        let has_same_history = || {
+            replica.with_info(|own| own.history.is_some() && master.with_info(|other| own.history == other.history))
+        };
+        let state = &replica.replica;
+        !state.link_up && (!has_history(state.offset) || (state.link_down_time < 0 && !has_same_history()))
+    }
+
+    /// Returns whether this sentinel has started too late in an outage to judge any replica. Its attempt would only
+    /// delay those of the sentinels that have seen all of it.
+    pub(crate) fn has_missed_outage(&self, group: usize, now: Millis) -> bool {
+        let state = &self.groups[group];
+        let mut refusals = state.replicas.iter().map(|index| self.refusal(group, *index, now));
+        self.config.profile == Profile::Strict
+            && self.instances[state.master].run_id.is_empty()
+            && refusals.clone().all(|refusal| refusal.is_some())
+            && refusals.any(|refusal| matches!(refusal, Some(ReplicaRefusal::LinkDownTooLong { .. })))
     }
 }
 

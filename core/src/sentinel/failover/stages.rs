@@ -39,6 +39,9 @@ impl Sentinel {
             }
             return false;
         }
+        if self.has_missed_outage(group, now) {
+            return false;
+        }
         self.start_failover(group, now);
         true
     }

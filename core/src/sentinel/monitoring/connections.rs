@@ -4,24 +4,36 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::hello::HELLO_CHANNEL;
-use super::instance::InstanceKind;
+use super::instance::{Flags, InstanceKind};
 use super::links::{LinkKind, Pending, PendingKind};
 use crate::host::is_ip;
 use crate::resp::Bytes;
+use crate::sentinel::configuration::settings::Profile;
 use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::reports::output::Output;
 
 impl Sentinel {
     // ---- opening
 
-    /// Opens the missing connections, at most once per ping period (`sentinelReconnectInstance`).
-    pub(crate) fn reconnect(&mut self, index: usize, now: Millis) {
+    /// Returns the least time between two attempts to connect. In `strict`, a master that may be up gets one in each
+    /// tick: a wait would count as its silence, and let its replicas find it first after a restart.
+    pub(crate) fn reconnect_period(&self, index: usize) -> Millis {
         let instance = &self.instances[index];
+        let is_urgent = instance.kind == InstanceKind::Master && !instance.is(Flags::S_DOWN);
+        match self.config.profile {
+            Profile::Strict if is_urgent => 0,
+            _ => self.config.timing.ping,
+        }
+    }
+
+    /// Opens the missing connections, unless it has just tried that (`sentinelReconnectInstance`).
+    pub(crate) fn reconnect(&mut self, index: usize, now: Millis) {
+        let (instance, period) = (&self.instances[index], self.reconnect_period(index));
         let link = &mut self.links[instance.link];
         // Port 0 marks an invalid address.
         if !link.disconnected
             || instance.address.port == 0
-            || now.saturating_sub(link.last_reconnect) < self.config.timing.ping
+            || now.saturating_sub(link.last_reconnect) < period
         {
             return;
         }

@@ -9,7 +9,7 @@ use crate::sentinel::reports::events::EventKind;
 use crate::sentinel::reports::trace::{DownReason, Trace};
 
 impl Sentinel {
-    /// Updates an instance's SDOWN flag. [`DownReason`] lists the three causes (`sentinelCheckSubjectivelyDown`).
+    /// Updates an instance's SDOWN flag. [`DownReason`] lists the causes (`sentinelCheckSubjectivelyDown`).
     pub(crate) fn check_subjectively_down(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
         let link = &self.links[instance.link];
@@ -51,6 +51,9 @@ impl Sentinel {
             return None;
         }
         if instance.role_reported == Role::Replica {
+            if instance.is(Flags::LOST_DATA) {
+                return Some(DownReason::LostData);
+            }
             let elapsed = now.saturating_sub(instance.role_reported_time);
             // Allow two more INFO periods, so that one late reply does no harm.
             let limit = limit.saturating_add(self.config.timing.info.saturating_mul(2));

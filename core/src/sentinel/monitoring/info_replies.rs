@@ -25,6 +25,7 @@ impl Sentinel {
         self.schedule.wake(index);
         let role = info.role.unwrap_or(Role::Unknown);
         self.note_role(index, role, now);
+        self.check_data_loss(index, &info);
         if self.tilt.is_on || self.instances[index].kind != InstanceKind::Replica {
             // A master that reports the replica role is eventually marked down. No other action is taken.
             return;
@@ -47,10 +48,13 @@ impl Sentinel {
             let description = self.describe(index);
             self.event(EventKind::Reboot, Some(index), description);
         }
+        if rebooted && self.instances[index].kind == InstanceKind::Master {
+            self.suspect_data_loss(index, info, now);
+        }
         let instance = &mut self.instances[index];
         let period = self.groups[instance.group].config.master_reboot_down_after;
         if rebooted && instance.kind == InstanceKind::Master && period != 0 {
-            instance.mark_rebooted(now);
+            instance.mark_rebooted(Flags::MASTER_REBOOT, now);
         }
         instance.set_run_id(run_id);
     }

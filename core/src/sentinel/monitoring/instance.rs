@@ -82,6 +82,10 @@ impl Flags {
     pub(crate) const IN_HANDOVER: Self = Self(1 << 12);
     /// Set on another sentinel whose [`MASTER_DOWN`](Self::MASTER_DOWN) refers to the previous master.
     pub(crate) const STALE_REPORT: Self = Self(1 << 13);
+    /// Set on a master that has restarted, while its data is being compared with its replicas'.
+    pub(crate) const UNCHECKED: Self = Self(1 << 14);
+    /// Set on a master that has restarted without data that a replica has.
+    pub(crate) const LOST_DATA: Self = Self(1 << 15);
 
     /// The Redis flags with their names in `SENTINEL MASTER`, in the order of that reply. The reply lists the instance
     /// kind and `disconnected` between the second and the third.
@@ -285,8 +289,8 @@ impl Instance {
         self.edit().o_down_since = now;
     }
 
-    pub(crate) fn mark_rebooted(&mut self, now: Millis) {
-        self.set(Flags::MASTER_REBOOT);
+    pub(crate) fn mark_rebooted(&mut self, flag: Flags, now: Millis) {
+        self.set(flag);
         self.edit().reboot_since = now;
     }
 
@@ -381,6 +385,11 @@ impl Instance {
     /// master.
     pub(crate) fn reports_master_down(&self) -> bool {
         self.is(Flags::MASTER_DOWN) && !self.is(Flags::STALE_REPORT)
+    }
+
+    /// Passes the last INFO reply to `read`. Without one, all its fields are missing.
+    pub(crate) fn with_info<T>(&self, read: impl FnOnce(&Info<'_>) -> T) -> T {
+        read(&Info::parse(&String::from_utf8_lossy(self.info.as_deref().unwrap_or_default())))
     }
 
     pub(crate) fn is(&self, flags: Flags) -> bool {

@@ -135,6 +135,10 @@ impl Link {
         link.last_pong = now;
     }
 
+    pub(crate) fn awaits(&self, kind: PendingKind) -> bool {
+        self.pending.iter().any(|pending| pending.kind == kind)
+    }
+
     /// Returns the number of commands awaiting a reply on both connections.
     pub(crate) fn pending_commands(&self) -> u32 {
         u32::try_from(self.pending.len())

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::instance::{Flags, InstanceKind, Role};
 use super::links::{LinkKind, PendingKind};
 use super::schedule::NEXT_TICK;
+use crate::sentinel::configuration::settings::Profile;
 use crate::sentinel::failover::state::FailoverState;
 use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::reports::trace::Trace;
@@ -68,13 +69,13 @@ impl Sentinel {
         let link = &self.links[instance.link];
         let timing = &self.config.timing;
         if instance.kind == InstanceKind::Master
-            && (instance.is(Flags::S_DOWN | Flags::O_DOWN | Flags::FAILOVER_IN_PROGRESS | Flags::MASTER_REBOOT)
+            && (instance.is(Flags::S_DOWN | Flags::O_DOWN | Flags::FAILOVER_IN_PROGRESS | Flags::MASTER_REBOOT | Flags::UNCHECKED)
                 || instance.role_reported != Role::Master)
         {
             return NEXT_TICK;
         }
         let mut due = if link.disconnected {
-            link.last_reconnect.saturating_add(timing.ping)
+            link.last_reconnect.saturating_add(self.reconnect_period(index))
         } else {
             let ping_period = instance.down_after.min(timing.ping);
             let ping = link.last_pong.saturating_add(ping_period);
@@ -108,6 +109,16 @@ impl Sentinel {
     fn info_period(&self, index: usize) -> Millis {
         let instance = &self.instances[index];
         let master = &self.instances[self.groups[instance.group].master];
+        let is_urgent = match instance.kind {
+            // A new connection may lead to a new process.
+            InstanceKind::Master if self.config.profile == Profile::Strict => {
+                instance.is(Flags::UNCHECKED) || instance.info_refresh < self.links[instance.link].command_since
+            }
+            kind => kind == InstanceKind::Replica && self.awaits_comparison(index),
+        };
+        if is_urgent && !self.links[instance.link].awaits(PendingKind::Info) {
+            return 0;
+        }
         let polls_fast = instance.kind == InstanceKind::Replica
             && (master.is(Flags::O_DOWN | Flags::FAILOVER_IN_PROGRESS) || instance.replica.link_down_time != 0);
         if polls_fast { 1_000 } else { self.config.timing.info }

@@ -89,6 +89,8 @@ pub enum DownReason {
     ReportsReplica { elapsed: Millis, limit: Millis },
     /// The master restarted, and has been unable to serve for longer than the limit.
     Rebooted { elapsed: Millis, limit: Millis },
+    /// In the `strict` profile, the master has restarted without data that a replica has.
+    LostData,
 }
 
 /// The reason why a replica is not eligible for promotion (`sentinelSelectSlave`). Times are in milliseconds.
@@ -109,6 +111,8 @@ pub enum ReplicaRefusal {
     /// The replica's link to its master has been down too long, relative to how long this sentinel has seen the master
     /// down.
     LinkDownTooLong { elapsed: Millis, limit: Millis },
+    /// In the `strict` profile, the replica has never had the master's data, or has dropped it.
+    NoData,
 }
 
 /// The reason why reconfiguring a misconfigured replica is postponed.

@@ -100,6 +100,7 @@ fn known_replicas(recording: &Recording, seat: &Seat) -> Vec<String> {
 fn made(seat: &Seat, seed: u64, lines: &[String], at: i64) -> Result<Sentinel, String> {
     let mut config = Config::new(&seat.id, seed);
     config.port = seat.port;
+    config.profile = quorate::sentinel::Profile::Compat;
     config.masters.push(seat.master.clone());
     Sentinel::new(config, lines, at).map_err(|error| error.to_string())
 }

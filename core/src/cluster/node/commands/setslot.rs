@@ -95,7 +95,8 @@ impl Node {
         if let Err(refusal) = refusal {
             return refusal;
         }
-        self.deferred.save();
+        // Redis does not sync this, so a power loss can make it forget a slot that it has been given.
+        self.deferred.save_durably();
         self.deferred.update_state();
         ok()
     }
