@@ -201,6 +201,10 @@ pub enum quorate_status {
     QUORATE_ERR_STOPPED = -441,
     /// {@core cluster::operation::Cause::KeyTooLarge}
     QUORATE_ERR_KEY_TOO_LARGE = -442,
+    /// {@core cluster::operation::Cause::Unsafe}
+    QUORATE_ERR_UNSAFE = -443,
+    /// {@core cluster::operation::Cause::KeysMissing}
+    QUORATE_ERR_KEYS_MISSING = -444,
     /// A setting is invalid or out of range. This is not specific to Raft.
     QUORATE_ERR_INVALID_CONFIG = -501,
     /// The stored Raft state is inconsistent, or a stored replication offset is out of range.

@@ -32,7 +32,7 @@ static bool drive(etcd *e, size_t at) {
     case QUORATE_REVISION_CALL:
         CHECK_STATUS(quorate_revision_serve(e->store, output.path, TEXT(output.body), e->now, &http, &body), QUORATE_OK);
         /* A tracker that reconnects reads its keys as of its revision, which may be gone. */
-        CHECK(http == 200 || strstr(body, "has been compacted") != NULL);
+        CHECK(http == 200 || (strcmp(output.path, "/v3/kv/range") == 0 && strstr(body, "has been compacted") != NULL));
         CHECK_STATUS(quorate_revision_client_answer(client, output.id, TEXT(body), e->now), QUORATE_OK);
         break;
     case QUORATE_REVISION_WATCH:

@@ -157,6 +157,10 @@ mod traces;
 // What several of them use.
 mod cluster_net;
 mod cluster_operation;
+#[path = "cluster_operation_paths.rs"]
+mod cluster_operation_paths;
+#[path = "cluster_operation_roles.rs"]
+mod cluster_operation_roles;
 mod cluster_witnesses;
 mod common;
 mod discovery_net;

@@ -6,19 +6,31 @@ use quorate::cluster::Address;
 use quorate::cluster::operation::{Config, Error, Goal, Operation, Output, Report};
 use quorate::resp::RequestDecoder;
 
-fn config() -> Config {
+pub(crate) fn config() -> Config {
     let mut config = Config::new(vec![Address::new("a", 1)]);
     (config.password, config.timeout_ms) = (Some("secret".into()), 2_000);
     config
 }
 
 /// Runs an operation against servers whose replies arrive one byte at a time, a millisecond after each pipeline.
-fn run(goal: Goal, answer: impl FnMut(&str, &str) -> String) -> Result<Report, Error> {
+pub(crate) fn run(goal: Goal, answer: impl FnMut(&str, &str) -> String) -> Result<Report, Error> {
     run_with(config(), goal, &Cell::new(0), answer)
 }
 
 /// Like [`run`]. A server takes time for a command by advancing `now`.
-fn run_with(
+pub(crate) fn run_with(
+    config: Config,
+    goal: Goal,
+    now: &Cell<u64>,
+    mut answer: impl FnMut(&str, &str) -> String,
+) -> Result<Report, Error> {
+    run_on_ports(config, goal, now, |node, command| {
+        answer(node.trim_end_matches('1'), command)
+    })
+}
+
+/// Like [`run_with`]. A server's name is its host and its port, such as `a1`.
+pub(crate) fn run_on_ports(
     config: Config,
     goal: Goal,
     now: &Cell<u64>,
@@ -27,7 +39,7 @@ fn run_with(
     let (mut operation, mut hosts) = (Operation::new(config, goal, 0)?, vec![String::new()]);
     loop {
         match operation.poll() {
-            Some(Output::Connect { node, .. }) => hosts.push(node.host),
+            Some(Output::Connect { node, .. }) => hosts.push(format!("{}{}", node.host, node.port)),
             Some(Output::Send { link, bytes }) => {
                 let mut requests = RequestDecoder::default();
                 requests.feed(&bytes);
@@ -53,7 +65,7 @@ fn run_with(
 }
 
 /// Two primaries that accept every command and never change. Slot 0 always has a key.
-fn frozen_cluster(host: &str, command: &str) -> String {
+pub(crate) fn frozen_cluster(host: &str, command: &str) -> String {
     let nodes = "a a:1@2 master - 0 0 1 connected 0-99\nb b:1@2 master - 0 0 2 connected 100-16383";
     let text = match command {
         "CLUSTER NODES" => nodes.replace(&format!("{host}:1@2 "), &format!("{host}:1@2 myself,")),
@@ -64,7 +76,7 @@ fn frozen_cluster(host: &str, command: &str) -> String {
     format!("${}\r\n{text}\r\n", text.len())
 }
 
-fn move_slot(slot: u16) -> Goal {
+pub(crate) fn move_slot(slot: u16) -> Goal {
     Goal::MoveSlots {
         slots: vec![slot],
         to: "b:1".into(),
@@ -89,7 +101,7 @@ fn invalid_goals_are_refused_before_any_connection() {
 
 #[test]
 fn steps_without_an_effect_end_in_a_timeout() {
-    assert_eq!(run(Goal::Check, frozen_cluster), Ok(Report::default()));
+    assert_eq!(run(Goal::Check, frozen_cluster).unwrap().problems, [""; 0]);
     for slot in [0, 1] {
         assert_eq!(run(move_slot(slot), frozen_cluster).unwrap_err().code(), "timed_out");
     }
@@ -166,20 +178,6 @@ fn a_receiver_that_cannot_read_the_sources_format_is_refused_before_a_slot_opens
     assert!(!sent.contains("SETSLOT"));
 }
 
-#[test]
-fn redis_imports_atomically_only_with_the_sources_version_and_modules() {
-    let info = |rest| format!("cluster_slot_migration_active_tasks:0\nredis_version:{rest}");
-    let source = info("8.10.0\nmodule:name=bf,ver=2,api=1");
-    for (receiver, reason) in [
-        ("8.8.0", "is older"),
-        ("8.10.0\nmodule:name=bf,ver=1,api=1", "lacks a module"),
-    ] {
-        let (error, sent) = move_between([&source, &info(receiver)]);
-        assert!(error.contains(reason) && !sent.contains("MIGRATION IMPORT"), "{error}");
-    }
-    assert!(move_between([&source, &source]).1.contains("MIGRATION IMPORT"));
-}
-
 /// Returns a cluster like [`frozen_cluster`] with one key, in which `c` replicates `b`.
 fn replicated_cluster(host: &str, command: &str, versions: [&str; 3]) -> String {
     let nodes = "a a:1@2 master - 0 0 1 connected 0-99\nb b:1@2 master - 0 0 2 connected 100-16383\n\
@@ -196,8 +194,8 @@ fn replicated_cluster(host: &str, command: &str, versions: [&str; 3]) -> String 
 
 #[test]
 fn a_replica_that_cannot_read_the_sources_format_is_refused_before_a_slot_opens() {
-    let (redis_7, redis_8) = (("redis_version:7.0.15", '\x0a'), ("redis_version:8.8.0", '\x0e'));
-    let (valkey_9, future) = (("valkey_version:9.1.0", 'P'), ("redis_version:9.0.0", '\x0f'));
+    let (redis_7, redis_8) = (("redis_version:7.0.12", '\x0a'), ("redis_version:8.8.0", '\x0e'));
+    let (valkey_9, future) = (("valkey_version:9.1.5", 'P'), ("redis_version:9.0.0", '\x0f'));
     for (source, replica, is_refused) in [
         (redis_8, redis_7, true),
         (valkey_9, redis_7, true),
@@ -310,10 +308,10 @@ fn a_source_rests_between_three_equal_attempts_to_reach_a_silent_receiver() {
 
 #[test]
 fn a_key_at_the_size_limit_gets_one_attempt_of_two_thirds_of_the_node_timeout() {
-    let (result, attempts) = move_key(config(), 75_000_000, u64::MAX);
+    let (result, attempts) = move_key(config(), 24_000_000, u64::MAX);
     let blocked = Vec::from_iter(attempts.iter().map(|(start, end)| end - start));
     assert_eq!((result.unwrap_err().code(), blocked), ("key_too_large", vec![2_000]));
-    let (result, attempts) = move_key(config(), 75_000_001, 0);
+    let (result, attempts) = move_key(config(), 24_000_001, 0);
     assert_eq!((result.unwrap_err().code(), attempts), ("key_too_large", vec![]));
 }
 
@@ -331,10 +329,9 @@ fn an_allowed_large_key_is_awaited_and_is_not_sent_again_after_it_has_blocked_it
 }
 
 #[test]
-fn the_plan_warns_of_each_way_in_which_a_key_below_the_limit_can_cause_a_failover() {
+fn the_plan_warns_of_each_way_in_which_an_allowed_key_can_cause_a_failover() {
     for (size, is_allowed, expected) in [
         (20_000_000, false, None),
-        (74_000_000, false, Some("(slot 0, about 74 MB)")),
         (74_000_000, true, Some("(slot 0, about 74 MB)")),
         (20_000_000, true, Some("large keys are allowed")),
         (1_000, true, None),

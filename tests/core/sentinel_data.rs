@@ -64,8 +64,16 @@ fn a_master_that_restarts_without_its_data_is_demoted_at_once_and_failed_over() 
     for (situation, fields, is_lost) in [
         ("empty", "", true),
         ("refilled by its clients", KEYS, true),
-        ("an older snapshot", "master_replid2:a second_repl_offset:1000 db0:keys=5", true),
-        ("the last snapshot", "master_replid2:a second_repl_offset:1001 db0:keys=5", false),
+        (
+            "an older snapshot",
+            "master_replid2:a second_repl_offset:1000 db0:keys=5",
+            true,
+        ),
+        (
+            "the last snapshot",
+            "master_replid2:a second_repl_offset:1001 db0:keys=5",
+            false,
+        ),
         ("its append-only file", "aof_enabled:1 db0:keys=5", false),
         ("a new append-only file", "aof_enabled:1", true),
         ("in use for an hour", "uptime_in_seconds:3600", false),
@@ -74,7 +82,11 @@ fn a_master_that_restarts_without_its_data_is_demoted_at_once_and_failed_over() 
             let mut world = watching(2, Profile::Strict);
             restart_master(&mut world, after_ms, fields);
             world.run_for(250);
-            assert_eq!(world.redis[&MASTER].master.is_some(), is_lost, "{situation}, {after_ms}");
+            assert_eq!(
+                world.redis[&MASTER].master.is_some(),
+                is_lost,
+                "{situation}, {after_ms}"
+            );
             world.run_for(60_000);
             for seat in 0..3 {
                 assert_eq!(world.master_of(seat) != MASTER, is_lost, "{situation}, {after_ms}");

@@ -136,4 +136,9 @@ def test_the_command(check, servers):
         ["serve", "redis", "--user", f"app on >{SECRET} no-such-rule"],
     ]
     proxy = [sys.executable, "-m", "quorate.revision.gateway", f"http://root:{SECRET}@{servers['ETCD']}"]
-    check([*([*QUORATE, *command] for command in commands), proxy], [*RECORDINGS, "WRONGPASS"], code=1)
+    variable = ["env", f"REDISCLI_AUTH={SECRET}", *QUORATE, "cluster", "check", servers["REDIS"]]
+    check(
+        [*([*QUORATE, *command] for command in commands), proxy, variable, [*variable, "--user", "app"]],
+        [*RECORDINGS, "WRONGPASS"],
+        code=1,
+    )

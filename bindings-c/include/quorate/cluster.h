@@ -55,7 +55,7 @@
  *     quorate_cluster_node_config_init - Fills `config` with the defaults, the node ID `id`, the client port and the
  *         random seed.
  *
- * Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
+ * Cluster administration: check, create, add and remove nodes, fail over, move slots, rebalance, and repair.
  *     quorate_cluster_operation_config_init - Writes the default settings to `config`.
  *     quorate_cluster_operation_new - Starts an operation.
  *     quorate_cluster_operation_received - Call this with the bytes that a connection has received.
@@ -457,7 +457,7 @@ typedef enum quorate_cluster_operation_kind {
     QUORATE_CLUSTER_OPERATION_PROGRESS = 4,
     /**
      * The goal is reached. This is the last output. `text` has a line for each change, and `slots` are those that
-     * moved. See also `problems`.
+     * moved. See also `problems` and `notes`.
      */
     QUORATE_CLUSTER_OPERATION_DONE = 5,
     /**
@@ -688,7 +688,7 @@ typedef enum quorate_cluster_goal_kind {
      */
     QUORATE_CLUSTER_GOAL_ADD_NODE = 2,
     /**
-     * Gives a node's slots and replicas to the other primaries, resets it, and makes all nodes forget it. It is
+     * Resets a node, and makes all nodes forget it. A primary with slots first hands its shard to a replica. It is
      * `node`.
      */
     QUORATE_CLUSTER_GOAL_REMOVE_NODE = 3,
@@ -706,9 +706,29 @@ typedef enum quorate_cluster_goal_kind {
      */
     QUORATE_CLUSTER_GOAL_REBALANCE = 6,
     /**
-     * Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners.
+     * Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners. It then
+     * lets each shard fail over, as far as a spare replica or a planned failover can.
      */
     QUORATE_CLUSTER_GOAL_FIX = 7,
+    /**
+     * Gives a primary's slots and replicas to the other primaries, and then removes it. It is `node`.
+     */
+    QUORATE_CLUSTER_GOAL_DISSOLVE = 8,
+    /**
+     * Makes a replica the primary of its shard, without losing a write. If its primary is down, this needs `force`.
+     * The replica is `node`.
+     */
+    QUORATE_CLUSTER_GOAL_FAILOVER = 9,
+    /**
+     * Makes a replica, or a primary without slots, a replica in another shard. `node` becomes a replica of
+     * `primary`.
+     */
+    QUORATE_CLUSTER_GOAL_REPLICATE = 10,
+    /**
+     * Gives each primary its share of the memory that the keys take, also one that has no slots yet. `weights` has
+     * `count` elements.
+     */
+    QUORATE_CLUSTER_GOAL_REBALANCE_MEMORY = 11,
 } quorate_cluster_goal_kind;
 
 /**
@@ -1488,23 +1508,33 @@ typedef struct quorate_cluster_operation_config {
      */
     uint8_t dry_run;
     /**
-     * Whether to give up the keys of primaries that are down, to reverse a move that cannot finish, and to create a
-     * cluster of fewer than three primaries. Default false.
+     * Whether to give up the keys and writes of primaries that are down, to reverse a move that cannot finish, and
+     * to create a cluster of fewer than three primaries. Default false.
      */
     uint8_t force;
     /**
-     * Whether to use atomic slot migration where all nodes have it. Default true.
+     * Whether to use atomic slot migration where it is known to be sound. Default true.
      */
     uint8_t atomic;
     /**
-     * Whether to move a key that may block its nodes for longer than the node timeout, which can cause a failover.
-     * Default false.
+     * Whether to move a key that may block its nodes until they are failed over, that may exceed its receiver's
+     * limits, or that cannot be measured. Default false.
      */
     uint8_t allow_large_keys;
     /**
-     * Whether a receiver may evict keys to make room for its new slots, after a warning. Default false.
+     * Whether a move may make its nodes evict keys, after a warning. Default false.
      */
     uint8_t allow_eviction;
+    /**
+     * Whether a change may leave slots unable to fail over, for lack of a usable replica or of a third primary. A
+     * fix then changes no roles. Default false.
+     */
+    uint8_t allow_less_redundancy;
+    /**
+     * Whether to go on although a server's release has a fault that can lose data. Atomic migration is then also
+     * used where only a coincidence can cause such a fault. Default false.
+     */
+    uint8_t allow_server_faults;
 } quorate_cluster_operation_config;
 
 /**
@@ -1533,7 +1563,7 @@ typedef struct quorate_cluster_goal {
      */
     uint32_t kind;
     /**
-     * The node to add or remove, NUL-terminated.
+     * The node to add, remove, promote or move, NUL-terminated.
      */
     const char *node;
     /**
@@ -1602,6 +1632,10 @@ typedef struct quorate_cluster_operation_output {
      * The number of slots to move.
      */
     uint16_t total;
+    /**
+     * A line for each fact that needs no action, NUL-terminated.
+     */
+    const char *notes;
 } quorate_cluster_operation_output;
 
 /**
@@ -2247,7 +2281,7 @@ enum quorate_status quorate_cluster_node_config_init(struct quorate_cluster_node
                                                      uint16_t port,
                                                      uint64_t seed);
 
-/* ---- Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair. ---- */
+/* ---- Cluster administration: check, create, add and remove nodes, fail over, move slots, rebalance, and repair. ---- */
 
 /**
  * Writes the default settings to `config`. It points to the `count` addresses at `seeds`, without copying them.

@@ -426,6 +426,14 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_KEY_TOO_LARGE = -442,
     /**
+     * The next step could lose data or a shard's failover, and the setting that allows it is off.
+     */
+    QUORATE_ERR_UNSAFE = -443,
+    /**
+     * A receiver has fewer keys than its source had, and no deletion explains that.
+     */
+    QUORATE_ERR_KEYS_MISSING = -444,
+    /**
      * A setting is invalid or out of range. This is not specific to Raft.
      */
     QUORATE_ERR_INVALID_CONFIG = -501,

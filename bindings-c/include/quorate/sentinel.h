@@ -344,21 +344,18 @@ typedef enum quorate_sentinel_level {
 } quorate_sentinel_level;
 
 /**
- * The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
+ * The rules of failovers: those of Redis, or stricter ones without its known faults.
  */
 typedef enum quorate_sentinel_profile {
     /**
-     * The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
-     * Concurrent failovers of several masters therefore interfere, and one outage may have two leaders
-     * (redis/redis#12865). Also, a leader that learns of a newer configuration may assign that epoch to the replica
-     * that it promoted itself.
+     * The behaviour of Redis, for simulations and comparisons. It can promote an empty replica, let a restarted
+     * master empty its replicas, and elect two leaders for one outage (redis/redis#12865).
      */
     QUORATE_SENTINEL_COMPAT = 0,
     /**
-     * Stricter rules: votes are requested and counted in the epoch of the failover attempt, so there is at most one
-     * leader per master and epoch. A newer configuration is adopted as a whole and ends an older failover, so there
-     * is one master per epoch. This is safe alongside real sentinels, but the guarantees need all sentinels to use
-     * it.
+     * There is at most one leader and one master per epoch. A replica without the data is never promoted, and a
+     * master that restarts without it is failed over. This is safe alongside real sentinels, but the guarantees need
+     * all sentinels to use it.
      */
     QUORATE_SENTINEL_STRICT = 1,
 } quorate_sentinel_profile;
@@ -686,7 +683,7 @@ typedef struct quorate_sentinel_config {
      */
     struct quorate_sentinel_timing timing;
     /**
-     * The rules for epochs and votes. Default `QUORATE_SENTINEL_COMPAT`. The value is a quorate_sentinel_profile.
+     * The rules of failovers. Default `QUORATE_SENTINEL_STRICT`. The value is a quorate_sentinel_profile.
      */
     uint32_t profile;
     /**

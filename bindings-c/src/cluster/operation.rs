@@ -1,4 +1,4 @@
-//! Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
+//! Cluster administration: check, create, add and remove nodes, fail over, move slots, rebalance, and repair.
 
 use core::ffi::c_char;
 use core::ptr::null;
@@ -42,6 +42,14 @@ pub enum quorate_cluster_goal_kind {
     /// {@core} `weights` has `count` elements.
     QUORATE_CLUSTER_GOAL_REBALANCE = 6,
     QUORATE_CLUSTER_GOAL_FIX = 7,
+    /// {@core} It is `node`.
+    QUORATE_CLUSTER_GOAL_DISSOLVE = 8,
+    /// {@core} The replica is `node`.
+    QUORATE_CLUSTER_GOAL_FAILOVER = 9,
+    /// {@core} `node` becomes a replica of `primary`.
+    QUORATE_CLUSTER_GOAL_REPLICATE = 10,
+    /// {@core} `weights` has `count` elements.
+    QUORATE_CLUSTER_GOAL_REBALANCE_MEMORY = 11,
 }
 
 /// The weight of one primary in a rebalance.
@@ -60,7 +68,7 @@ pub struct quorate_cluster_weight {
 pub struct quorate_cluster_goal {
     /// A quorate_cluster_goal_kind.
     pub kind: u32,
-    /// The node to add or remove, NUL-terminated.
+    /// The node to add, remove, promote or move, NUL-terminated.
     pub node: *const c_char,
     /// The primary that gets the slots or the replica, NUL-terminated.
     pub primary: *const c_char,
@@ -77,12 +85,13 @@ impl quorate_cluster_goal {
     /// The strings must be NULL or NUL-terminated, and the arrays NULL or of `count` valid elements.
     unsafe fn to_core(self) -> Result<Goal, quorate_status> {
         let invalid = QUORATE_ERR_INVALID_ARGUMENT;
-        if (self.kind != 4 && !self.slots.is_null()) || (self.kind != 6 && !self.weights.is_null()) {
+        if (self.kind != 4 && !self.slots.is_null()) || (!matches!(self.kind, 6 | 11) && !self.weights.is_null()) {
             return Err(invalid);
         }
         // SAFETY: the caller guarantees it.
         unsafe {
             let primary = read_optional(self.primary)?.map(String::from);
+            let weights = |count| each(self.weights, count, |node| Ok((read(node.id)?.into(), node.weight)));
             Ok(match (self.kind, read_optional(self.node)?, primary, self.count) {
                 (0, None, None, 0) => Goal::Check,
                 (1, None, None, replicas) => Goal::Create { replicas },
@@ -100,9 +109,18 @@ impl quorate_cluster_goal {
                     to,
                 },
                 (6, None, None, count) => Goal::Rebalance {
-                    weights: each(self.weights, count, |node| Ok((read(node.id)?.into(), node.weight)))?,
+                    weights: weights(count)?,
                 },
                 (7, None, None, 0) => Goal::Fix,
+                (8, Some(node), None, 0) => Goal::Dissolve { node: node.into() },
+                (9, Some(node), None, 0) => Goal::Failover { node: node.into() },
+                (10, Some(node), Some(primary), 0) => Goal::Replicate {
+                    node: node.into(),
+                    primary,
+                },
+                (11, None, None, count) => Goal::RebalanceMemory {
+                    weights: weights(count)?,
+                },
                 _ => return Err(invalid),
             })
         }
@@ -127,6 +145,8 @@ pub struct quorate_cluster_operation_config {
     pub atomic: u8,
     pub allow_large_keys: u8,
     pub allow_eviction: u8,
+    pub allow_less_redundancy: u8,
+    pub allow_server_faults: u8,
 }
 
 /// The kind of an operation's output. {@members cluster::operation::Output}
@@ -143,7 +163,7 @@ pub enum quorate_cluster_operation_kind {
     QUORATE_CLUSTER_OPERATION_CLOSE = 3,
     /// {@core} See `done`, `total` and `text`.
     QUORATE_CLUSTER_OPERATION_PROGRESS = 4,
-    /// {@core} `text` has a line for each change, and `slots` are those that moved. See also `problems`.
+    /// {@core} `text` has a line for each change, and `slots` are those that moved. See also `problems` and `notes`.
     QUORATE_CLUSTER_OPERATION_DONE = 5,
     /// {@core} `text` is the message, and `slots` may be left open. See also `status`, `node` and `done`.
     QUORATE_CLUSTER_OPERATION_FAILED = 6,
@@ -177,6 +197,8 @@ pub struct quorate_cluster_operation_output {
     pub done: u16,
     /// The number of slots to move.
     pub total: u16,
+    /// A line for each fact that needs no action, NUL-terminated.
+    pub notes: *const c_char,
 }
 
 /// The storage behind the most recently polled output.
@@ -192,6 +214,7 @@ impl OperationViews {
         *self = Self::default();
         let lines = |lines: Vec<String>| String::from_iter(lines.into_iter().map(|line| line + "\n"));
         let (mut status, mut counts, mut problems) = (QUORATE_OK, (0, 0), String::new());
+        let mut notes = String::new();
         let (kind, link, node, text) = match output {
             Output::Connect { link, node, tls_name } => (QUORATE_CLUSTER_OPERATION_CONNECT, link, Some(node), tls_name),
             Output::Send { link, bytes } => {
@@ -208,6 +231,7 @@ impl OperationViews {
                     report.moves.iter().map(|one| one.slot).collect(),
                     lines(report.problems),
                 );
+                notes = lines(report.notes);
                 (QUORATE_CLUSTER_OPERATION_DONE, 0, None, lines(report.changes))
             }
             Output::Failed { error } => {
@@ -234,6 +258,7 @@ impl OperationViews {
             slot_count: self.slots.len(),
             done: counts.0,
             total: counts.1,
+            notes: self.texts.keep(&notes),
         }
     }
 }
@@ -259,6 +284,8 @@ pub unsafe extern "C" fn quorate_cluster_operation_config_init(
             atomic: defaults.atomic.into(),
             allow_large_keys: defaults.allow_large_keys.into(),
             allow_eviction: defaults.allow_eviction.into(),
+            allow_less_redundancy: defaults.allow_less_redundancy.into(),
+            allow_server_faults: defaults.allow_server_faults.into(),
         };
         // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, settings) }.map(|()| QUORATE_OK)
@@ -291,6 +318,8 @@ pub unsafe extern "C" fn quorate_cluster_operation_new(
             (config.dry_run, config.force, config.atomic) = (given.dry_run != 0, given.force != 0, given.atomic != 0);
             config.allow_large_keys = given.allow_large_keys != 0;
             config.allow_eviction = given.allow_eviction != 0;
+            config.allow_less_redundancy = given.allow_less_redundancy != 0;
+            config.allow_server_faults = given.allow_server_faults != 0;
             match required(goal)?.to_core() {
                 Err(QUORATE_ERR_INVALID_ARGUMENT) => Ok(Err(Cause::InvalidConfig(
                     "the goal's fields do not fit its kind".into(),

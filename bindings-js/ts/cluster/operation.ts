@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair. */
+/** Cluster administration: check, create, add and remove nodes, fail over, move slots, rebalance, and repair. */
 import { checkObject, checkText, checkWord } from "../check.js";
 import { ArgumentError, describe, isBytes, isInstance } from "../error.js";
 import { checkCount } from "../instance.js";
@@ -33,6 +33,22 @@ export type Goal =
       readonly node: string;
     }
   | {
+      /** {@core cluster::operation::Goal::Dissolve} */
+      readonly kind: "dissolve";
+      readonly node: string;
+    }
+  | {
+      /** {@core cluster::operation::Goal::Failover} */
+      readonly kind: "failover";
+      readonly node: string;
+    }
+  | {
+      /** {@core cluster::operation::Goal::Replicate} */
+      readonly kind: "replicate";
+      readonly node: string;
+      readonly primary: string;
+    }
+  | {
       /** {@core cluster::operation::Goal::MoveSlots} */
       readonly kind: "move_slots";
       readonly slots: Iterable<number>;
@@ -47,6 +63,11 @@ export type Goal =
   | {
       /** {@core cluster::operation::Goal::Rebalance} */
       readonly kind: "rebalance";
+      readonly weights?: Readonly<Record<string, number>> | ReadonlyMap<string, number>;
+    }
+  | {
+      /** {@core cluster::operation::Goal::RebalanceMemory} */
+      readonly kind: "rebalance_memory";
       readonly weights?: Readonly<Record<string, number>> | ReadonlyMap<string, number>;
     }
   | {
@@ -66,6 +87,8 @@ export interface OperationConfig {
   readonly keysPerMigrate?: number | undefined;
   readonly allowLargeKeys?: boolean | undefined;
   readonly allowEviction?: boolean | undefined;
+  readonly allowLessRedundancy?: boolean | undefined;
+  readonly allowServerFaults?: boolean | undefined;
 }
 
 /** {@core cluster::operation::Report} */
@@ -73,6 +96,7 @@ export interface OperationReport {
   readonly changes: readonly string[];
   readonly problems: readonly string[];
   readonly moves: readonly SlotMove[];
+  readonly notes: readonly string[];
 }
 
 /** {@core cluster::operation::Error} */
@@ -154,6 +178,8 @@ export class Operation {
       keysPerMigrate: size,
       allowLargeKeys: flag,
       allowEviction: flag,
+      allowLessRedundancy: flag,
+      allowServerFaults: flag,
     };
     const json = `[${object(settings, ["seeds"])(config, "config")},${encodeGoal(goal)}]`;
     checkCount(now, "now");
@@ -237,9 +263,13 @@ function encodeGoal(goal: Goal): string {
     create: [object({ replicas: size }, ["replicas"]), { replicas: 0 }],
     add_node: [object({ node: address, replicaOf: text }, ["node"])],
     remove_node: [object({ node: text }, ["node"])],
+    dissolve: [object({ node: text }, ["node"])],
+    failover: [object({ node: text }, ["node"])],
+    replicate: [object({ node: text, primary: text }, ["node", "primary"])],
     move_slots: [object({ slots: list(port), to: text }, ["slots", "to"])],
     reshard: [object({ total: port, to: text }, ["total", "to"])],
     rebalance: [object({ weights }, ["weights"]), { weights: {} }],
+    rebalance_memory: [object({ weights }, ["weights"]), { weights: {} }],
     fix: [object({})],
   };
   checkObject(goal, "goal");

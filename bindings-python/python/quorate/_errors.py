@@ -472,7 +472,7 @@ class OperationError(ClusterError):
     """A cluster operation ended before its goal.
 
     Codes: ``invalid_config``, ``node_unreachable``, ``primary_unreachable``, ``refused``, ``timed_out``, ``unknown_node``,
-    ``key_too_large``, ``stopped``, and those of `PlanningError`.
+    ``key_too_large``, ``unsafe``, ``keys_missing``, ``stopped``, and those of `PlanningError`.
     """
 
     node: tuple[str, int] | None

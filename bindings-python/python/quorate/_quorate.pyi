@@ -643,13 +643,15 @@ class ClusterOperation:
     - `now`: the time in milliseconds, on a clock that never goes back.
     - `username`, `password`: the login on all nodes.
     - `dry_run`: whether to report the changes without making them.
-    - `force`: whether to give up the keys of primaries that are down, to reverse a move that cannot finish, and to
+    - `force`: whether to give up the keys and writes of primaries that are down, to reverse a move that cannot finish, and to
       create a cluster of fewer than three primaries.
-    - `atomic`: whether to use atomic slot migration where all nodes have it.
+    - `atomic`: whether to use atomic slot migration where it is known to be sound.
     - `timeout_ms`: the longest wait without progress; 120,000 by default.
     - `keys_per_migrate`: the most keys in one ``MIGRATE``; 250 by default.
-    - `allow_large_keys`: whether to move a key that may block its nodes for longer than the node timeout.
-    - `allow_eviction`: whether a receiver may evict keys to make room for its new slots, after a warning.
+    - `allow_large_keys`: whether to move a key that may cause a failover, or may exceed its receiver's limits.
+    - `allow_eviction`: whether a move may make its nodes evict keys, after a warning.
+    - `allow_less_redundancy`: whether a change may leave slots unable to fail over.
+    - `allow_server_faults`: whether to go on although a server's release has a fault that can lose data.
 
     Raises `OperationError` if the settings or the goal are invalid for any cluster.
 
@@ -661,7 +663,7 @@ class ClusterOperation:
     10.0.0.1:6379: unreachable: connection refused
     """
     def __copy__(self, /) -> ClusterOperation: ...
-    def __new__(cls, /, seeds: Any, goal: Goal, now: SupportsIndex, *, username: str | None = None, password: str | None = None, dry_run: bool = False, force: bool = False, atomic: bool = True, timeout_ms: SupportsIndex | None = None, keys_per_migrate: SupportsIndex | None = None, allow_large_keys: bool = False, allow_eviction: bool = False) -> ClusterOperation: ...
+    def __new__(cls, /, seeds: Any, goal: Goal, now: SupportsIndex, *, username: str | None = None, password: str | None = None, dry_run: bool = False, force: bool = False, atomic: bool = True, timeout_ms: SupportsIndex | None = None, keys_per_migrate: SupportsIndex | None = None, allow_large_keys: bool = False, allow_eviction: bool = False, allow_less_redundancy: bool = False, allow_server_faults: bool = False) -> ClusterOperation: ...
     def closed(self, /, link: SupportsIndex, reason: str, now: SupportsIndex) -> None:
         """
         Call this when a connection is lost or could not be opened. The reason appears in messages.

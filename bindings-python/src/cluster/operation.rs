@@ -29,13 +29,15 @@ records!("quorate._records.cluster_operation" {
 /// - `now`: the time in milliseconds, on a clock that never goes back.
 /// - `username`, `password`: the login on all nodes.
 /// - `dry_run`: whether to report the changes without making them.
-/// - `force`: whether to give up the keys of primaries that are down, to reverse a move that cannot finish, and to
+/// - `force`: whether to give up the keys and writes of primaries that are down, to reverse a move that cannot finish, and to
 ///   create a cluster of fewer than three primaries.
-/// - `atomic`: whether to use atomic slot migration where all nodes have it.
+/// - `atomic`: whether to use atomic slot migration where it is known to be sound.
 /// - `timeout_ms`: the longest wait without progress; 120,000 by default.
 /// - `keys_per_migrate`: the most keys in one ``MIGRATE``; 250 by default.
-/// - `allow_large_keys`: whether to move a key that may block its nodes for longer than the node timeout.
-/// - `allow_eviction`: whether a receiver may evict keys to make room for its new slots, after a warning.
+/// - `allow_large_keys`: whether to move a key that may cause a failover, or may exceed its receiver's limits.
+/// - `allow_eviction`: whether a move may make its nodes evict keys, after a warning.
+/// - `allow_less_redundancy`: whether a change may leave slots unable to fail over.
+/// - `allow_server_faults`: whether to go on although a server's release has a fault that can lose data.
 ///
 /// Raises `OperationError` if the settings or the goal are invalid for any cluster.
 ///
@@ -53,7 +55,8 @@ impl ClusterOperation {
     #[new]
     #[pyo3(signature = (
         seeds, goal, now, *, username=None, password=None, dry_run=false, force=false, atomic=true, timeout_ms=None,
-        keys_per_migrate=None, allow_large_keys=false, allow_eviction=false
+        keys_per_migrate=None, allow_large_keys=false, allow_eviction=false, allow_less_redundancy=false,
+        allow_server_faults=false
     ))]
     #[expect(clippy::too_many_arguments, reason = "they are Python's keyword arguments")]
     fn new(
@@ -69,6 +72,8 @@ impl ClusterOperation {
         keys_per_migrate: Option<u32>,
         allow_large_keys: bool,
         allow_eviction: bool,
+        allow_less_redundancy: bool,
+        allow_server_faults: bool,
     ) -> PyResult<Self> {
         let mut config = operation::Config::new(match name(seeds) {
             Ok(_) => vec![parse_address(seeds)?],
@@ -83,6 +88,8 @@ impl ClusterOperation {
         config.keys_per_migrate = keys_per_migrate.unwrap_or(config.keys_per_migrate);
         config.allow_large_keys = allow_large_keys;
         config.allow_eviction = allow_eviction;
+        config.allow_less_redundancy = allow_less_redundancy;
+        config.allow_server_faults = allow_server_faults;
         match operation::Operation::new(config, goal.0, now) {
             Ok(machine) => Ok(Self(Lock::new(machine))),
             Err(error) => Err(PyErr::from_value(exception(seeds.py(), &error)?)),
@@ -187,6 +194,15 @@ fn read_goal(goal: &Bound<'_, PyAny>) -> PyResult<operation::Goal> {
         }
     } else if is("RemoveNode")? {
         Goal::RemoveNode { node: node("node")? }
+    } else if is("Dissolve")? {
+        Goal::Dissolve { node: node("node")? }
+    } else if is("Failover")? {
+        Goal::Failover { node: node("node")? }
+    } else if is("Replicate")? {
+        Goal::Replicate {
+            node: node("node")?,
+            primary: node("primary")?,
+        }
     } else if is("MoveSlots")? {
         let slots = goal.getattr("slots")?.try_iter()?.map(|slot| slot?.extract());
         Goal::MoveSlots {
@@ -199,14 +215,22 @@ fn read_goal(goal: &Bound<'_, PyAny>) -> PyResult<operation::Goal> {
             to: node("to")?,
         }
     } else if is("Rebalance")? {
-        let weights = goal.getattr("weights")?;
-        let weight = |node: Bound<'_, PyAny>| Ok((name(&node)?, weights.get_item(node.unbind())?.extract()?));
         Goal::Rebalance {
-            weights: weights.try_iter()?.map(|node| weight(node?)).collect::<PyResult<_>>()?,
+            weights: read_weights(goal)?,
+        }
+    } else if is("RebalanceMemory")? {
+        Goal::RebalanceMemory {
+            weights: read_weights(goal)?,
         }
     } else {
         Goal::Fix
     })
+}
+
+fn read_weights(goal: &Bound<'_, PyAny>) -> PyResult<Vec<(String, f32)>> {
+    let weights = goal.getattr("weights")?;
+    let weight = |node: Bound<'_, PyAny>| Ok((name(&node)?, weights.get_item(node.unbind())?.extract()?));
+    weights.try_iter()?.map(|node| weight(node?)).collect()
 }
 
 pub(crate) struct Output(operation::Output);
@@ -233,7 +257,8 @@ fn convert_output(py: Python<'_>, output: operation::Output) -> PyResult<Bound<'
                 py,
                 report.changes,
                 report.problems,
-                moves(py, report.moves)?
+                moves(py, report.moves)?,
+                report.notes
             )?;
             make!(records.done, py, report)
         }

@@ -10,7 +10,7 @@ use crate::arguments::time;
 
 pub(crate) const EXIT_CODES: &str = "Exit codes: 0 success; 1 the operation failed or was declined, or a check found a \
 problem; 2 invalid input, or no seed is reachable; 128 + N signal N stopped it.\n\
-The password comes from the URL, from REDISCLI_AUTH or VALKEYCLI_AUTH, or from --askpass.";
+The password comes from REDISCLI_AUTH or VALKEYCLI_AUTH, or from --askpass.";
 
 const COUNTS: &str = "a repeated run would move more slots; pass --total with the primary's final number of slots, or \
 list them with --slots";
@@ -50,6 +50,9 @@ pub(super) enum Action {
         /// The number of replicas per primary
         #[arg(long, visible_alias = "cluster-replicas", value_name = "COUNT", default_value_t = 0)]
         replicas: usize,
+        /// Create a cluster of fewer than three primaries, which cannot fail over by itself
+        #[arg(long)]
+        force: bool,
         #[command(flatten)]
         consent: Consent,
     },
@@ -75,15 +78,39 @@ pub(super) enum Action {
         #[command(flatten)]
         consent: Consent,
     },
-    /// Give a node's slots and replicas to the others, reset it, and forget it
+    /// Reset a node and forget it. A primary first hands its shard to a replica
     #[command(visible_alias = "del-node", after_help = EXIT_CODES)]
     RemoveNode {
         /// A node that stays, as HOST:PORT or as a URL. Separate several by commas
         seed: String,
         /// The node to remove, by its ID or as HOST:PORT
         node: String,
+        /// Give a primary's slots and replicas to the other primaries instead
+        #[arg(long)]
+        dissolve: bool,
         #[command(flatten)]
         moving: Moving,
+    },
+    /// Make a replica the primary of its shard, without losing a write
+    #[command(after_help = EXIT_CODES)]
+    Failover {
+        /// The replica that takes over, as HOST:PORT or as a URL
+        node: String,
+        /// Take over although its primary is down, which loses the writes that it has not received
+        #[arg(long)]
+        force: bool,
+        #[command(flatten)]
+        consent: Consent,
+    },
+    /// Move a replica to another primary
+    #[command(after_help = EXIT_CODES)]
+    Replicate {
+        /// The replica, or a primary without slots, as HOST:PORT or as a URL
+        node: String,
+        /// Its new primary, by its ID or as HOST:PORT
+        primary: String,
+        #[command(flatten)]
+        consent: Consent,
     },
     /// Move slots, with their keys, to a primary
     #[command(visible_alias = "reshard", after_help = EXIT_CODES, group = ArgGroup::new("amount").required(true))]
@@ -115,13 +142,16 @@ pub(super) enum Action {
         #[arg(long = "weight", visible_alias = "cluster-weight", value_name = "NODE=WEIGHT")]
         #[arg(num_args = 1.., value_parser = weight)]
         weights: Vec<(String, f32)>,
+        /// Share the memory of the keys instead of the number of slots
+        #[arg(long)]
+        by_memory: bool,
         /// Always applies
         #[arg(long, alias = "cluster-use-empty-primaries", hide = true)]
         cluster_use_empty_masters: bool,
         #[command(flatten)]
         moving: Moving,
     },
-    /// Complete interrupted moves, assign unowned slots, and return stray keys
+    /// Complete interrupted moves, assign unowned slots, return stray keys, and let each shard fail over
     #[command(after_help = EXIT_CODES)]
     Fix {
         #[command(flatten)]
@@ -146,6 +176,12 @@ pub(super) struct Consent {
     /// Only check and print the plan
     #[arg(long, visible_alias = "cluster-simulate")]
     pub(super) dry_run: bool,
+    /// Leave slots unable to fail over, for lack of a usable replica or of a third primary
+    #[arg(long)]
+    pub(super) allow_less_redundancy: bool,
+    /// Go on although a server's release has a fault that can lose data
+    #[arg(long)]
+    pub(super) allow_server_faults: bool,
 }
 
 /// The options of the actions that move keys.
@@ -166,10 +202,10 @@ pub(super) struct Moving {
     /// The most keys in one MIGRATE [default: 250]
     #[arg(long, visible_alias = "cluster-pipeline", value_name = "COUNT")]
     pub(super) keys_per_migrate: Option<u32>,
-    /// Move a key that may block its nodes for longer than the node timeout, which can cause a failover
+    /// Move a key that may block its nodes until they are failed over, or may exceed its receiver's limits
     #[arg(long)]
     pub(super) allow_large_keys: bool,
-    /// Let a receiver evict keys to make room for its new slots
+    /// Let the move make its nodes evict keys
     #[arg(long)]
     pub(super) allow_eviction: bool,
 }

@@ -5,10 +5,12 @@ mod driver;
 mod progress;
 mod prompt;
 mod report;
+mod table;
 mod tls;
 
 use std::io::{self, IsTerminal};
 
+use quorate::cluster::Address;
 use quorate::cluster::operation::{self, Cause, Config, Goal, Operation, Report};
 use quorate::cluster::planning::PlanningError;
 use quorate_simulator::MILLISECOND;
@@ -25,19 +27,25 @@ const PASSWORD_VARIABLES: [&str; 2] = ["REDISCLI_AUTH", "VALKEYCLI_AUTH"];
 pub(crate) fn cluster(arguments: &Cluster) -> Result<Exit, Error> {
     let (mut config, has_tls) = seeds(arguments.action.seeds())?;
     let tls = tls::connector(&arguments.connection, has_tls)?;
-    let goal = arguments.action.goal()?;
+    let goal = arguments.action.goal(&config.seeds)?;
     if let Some(timeout) = arguments.timeout {
         config.timeout_ms = timeout / MILLISECOND;
     }
-    // The plan warns of a cluster with fewer than three primaries.
-    config.force = matches!(goal, Goal::Create { .. });
+    config.force = matches!(
+        arguments.action,
+        Action::Create { force: true, .. } | Action::Failover { force: true, .. }
+    );
+    if let Some(consent) = arguments.action.consent() {
+        config.allow_less_redundancy = consent.allow_less_redundancy;
+        config.allow_server_faults = consent.allow_server_faults;
+    }
     if let Some(moving) = arguments.action.moving() {
         config.force = moving.force;
         config.atomic = !moving.no_atomic;
         config.keys_per_migrate = moving.keys_per_migrate.unwrap_or(config.keys_per_migrate);
         config.allow_large_keys = moving.allow_large_keys;
+        config.allow_eviction = moving.allow_eviction;
     }
-    config.allow_eviction = arguments.action.moving().is_some_and(|moving| moving.allow_eviction);
     crate::with_signals(|mut signals| async move {
         if let Some(exit) = log_in(&mut config, &arguments.connection, &mut signals).await? {
             return Ok(exit);
@@ -124,7 +132,7 @@ impl Session {
         let is_read_only = plan.is_none();
         config.dry_run = is_read_only && self.goal != Goal::Check;
         let started = Operation::new(config, self.goal.clone(), self.driver.now());
-        let mut operation = started.map_err(|error| Error::Invalid(error.to_string()))?;
+        let mut operation = started.map_err(|error| Error::Invalid(report::message(&error)))?;
         let Outcome { result, signal } = self.driver.drive(&mut operation, &mut self.signals, plan).await;
         Ok(match (result, signal) {
             (Some(Ok(report)), None) => Ok((operation, report)),
@@ -168,7 +176,9 @@ impl Action {
     fn seeds(&self) -> &[String] {
         match self {
             Self::Create { nodes, .. } => nodes,
-            Self::RemoveNode { seed, .. } => std::slice::from_ref(seed),
+            Self::RemoveNode { seed, .. } | Self::Failover { node: seed, .. } | Self::Replicate { node: seed, .. } => {
+                std::slice::from_ref(seed)
+            }
             Self::Check { seeds }
             | Self::AddNode { seeds, .. }
             | Self::Move { seeds, .. }
@@ -177,7 +187,11 @@ impl Action {
         }
     }
 
-    fn goal(&self) -> Result<Goal, Error> {
+    fn goal(&self, seeds: &[Address]) -> Result<Goal, Error> {
+        let only_seed = || match seeds {
+            [node] => Ok(node.to_string()),
+            _ => Err(Error::Invalid("expected the address of one node".into())),
+        };
         Ok(match self {
             Self::Check { .. } => Goal::Check,
             Self::Create { replicas, .. } => Goal::Create { replicas: *replicas },
@@ -185,7 +199,15 @@ impl Action {
                 node: address(node).map_err(Error::Invalid)?,
                 replica_of: replica_of.clone(),
             },
+            Self::RemoveNode {
+                node, dissolve: true, ..
+            } => Goal::Dissolve { node: node.clone() },
             Self::RemoveNode { node, .. } => Goal::RemoveNode { node: node.clone() },
+            Self::Failover { .. } => Goal::Failover { node: only_seed()? },
+            Self::Replicate { primary, .. } => Goal::Replicate {
+                node: only_seed()?,
+                primary: primary.clone(),
+            },
             Self::Move {
                 to, total: Some(total), ..
             } => Goal::Reshard {
@@ -196,6 +218,13 @@ impl Action {
                 slots: slots.iter().flat_map(|&(first, last)| first..=last).collect(),
                 to: to.clone(),
             },
+            Self::Rebalance {
+                weights,
+                by_memory: true,
+                ..
+            } => Goal::RebalanceMemory {
+                weights: weights.clone(),
+            },
             Self::Rebalance { weights, .. } => Goal::Rebalance {
                 weights: weights.clone(),
             },
@@ -205,7 +234,11 @@ impl Action {
 
     fn moving(&self) -> Option<&Moving> {
         match self {
-            Self::Check { .. } | Self::Create { .. } | Self::AddNode { .. } => None,
+            Self::Check { .. }
+            | Self::Create { .. }
+            | Self::AddNode { .. }
+            | Self::Failover { .. }
+            | Self::Replicate { .. } => None,
             Self::RemoveNode { moving, .. }
             | Self::Move { moving, .. }
             | Self::Rebalance { moving, .. }
@@ -216,7 +249,10 @@ impl Action {
     /// Returns `None` for the action that changes nothing.
     fn consent(&self) -> Option<&Consent> {
         match self {
-            Self::Create { consent, .. } | Self::AddNode { consent, .. } => Some(consent),
+            Self::Create { consent, .. }
+            | Self::AddNode { consent, .. }
+            | Self::Failover { consent, .. }
+            | Self::Replicate { consent, .. } => Some(consent),
             _ => self.moving().map(|moving| &moving.consent),
         }
     }
@@ -225,7 +261,12 @@ impl Action {
 /// Returns the settings with these seeds, and whether their URL asks for TLS.
 fn seeds(words: &[String]) -> Result<(Config, bool), Error> {
     match words {
-        [url] if url.contains("://") => Config::from_url(url).map_err(|error| Error::Invalid(error.to_string())),
+        [url] if url.contains("://") => match Config::from_url(url) {
+            Ok((Config { password: Some(_), .. }, _)) => Err(Error::Invalid(
+                "other users can read a command line, so take the password out of the URL; set REDISCLI_AUTH, or pass --askpass".into(),
+            )),
+            result => result.map_err(|error| Error::Invalid(error.to_string())),
+        },
         _ if words.iter().any(|word| word.contains("://")) => Err(Error::Invalid(
             "a URL must be the only seed; list several nodes in it, as in redis-cluster://HOST:PORT,HOST:PORT".into(),
         )),
@@ -239,16 +280,14 @@ fn seeds(words: &[String]) -> Result<(Config, bool), Error> {
     }
 }
 
-/// Completes the login of a URL. An option overrides the URL, which overrides the environment. Returns an exit
-/// code if a signal ends the prompt.
+/// Completes the login. An option overrides the URL and the environment. Returns an exit code if a signal ends the
+/// prompt.
 async fn log_in(config: &mut Config, connection: &Connection, signals: &mut Signals) -> Result<Option<Exit>, Error> {
     if connection.user.is_some() {
         config.username.clone_from(&connection.user);
     }
-    if config.password.is_none() {
-        let mut values = PASSWORD_VARIABLES.iter().filter_map(|name| std::env::var(name).ok());
-        config.password = values.find(|value| !value.is_empty());
-    }
+    let mut values = PASSWORD_VARIABLES.iter().filter_map(|name| std::env::var(name).ok());
+    config.password = values.find(|value| !value.is_empty());
     let is_missing = config.username.is_some() && config.password.is_none();
     if !io::stdin().is_terminal() && !connection.askpass && is_missing {
         return Err(Error::Invalid(

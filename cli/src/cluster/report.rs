@@ -1,16 +1,13 @@
-//! Prints plans, results and the table of a check, as text or as JSON.
+//! Prints plans, results and checks, as text or as JSON.
 
 use std::time::Duration;
 
-use quorate::cluster::bus::SlotSet;
-use quorate::cluster::operation::{Cause, Config, Error, NodeSummary, Operation, Remedy, Report};
-use quorate::cluster::{Address, NodeRole};
+use quorate::cluster::Address;
+use quorate::cluster::operation::{Cause, Config, Error, Operation, Remedy, Report};
 use serde_json::{Value, json};
 
 use super::arguments::Cluster;
-
-/// The number of slot ranges in a row of the table.
-const MAX_RANGES: usize = 3;
+use super::table::{in_shard_order, node_json, table};
 
 pub(super) struct Printer {
     is_json: bool,
@@ -53,10 +50,13 @@ impl Printer {
         if self.is_json {
             let nodes = Vec::from_iter(nodes.into_iter().map(node_json));
             let problems = self.problems_json(operation, report);
-            return print_json(&json!({"ok": problems.is_empty(), "nodes": nodes, "problems": problems}));
+            return print_json(
+                &json!({"ok": problems.is_empty(), "nodes": nodes, "problems": problems, "notes": report.notes}),
+            );
         }
         table(&nodes).iter().for_each(|line| self.line(line));
         self.line("");
+        self.notes(&report.notes);
         if report.problems.is_empty() {
             self.line("No problems.");
         }
@@ -72,6 +72,7 @@ impl Printer {
             let (slots, keys) = (count(plan.moves.len() as u64), count(operation.keys_moved().1));
             self.line(&format!("Slots to move: {slots}. Keys in them: {keys}."));
         }
+        self.notes(&plan.notes);
         self.problems(operation, &Vec::from_iter(&plan.problems));
     }
 
@@ -103,6 +104,7 @@ impl Printer {
         for change in report.changes.iter().filter(|change| !plan.changes.contains(change)) {
             self.line(&format!("Also done: {change}"));
         }
+        self.notes(report.notes.iter().filter(|note| !plan.notes.contains(note)));
         let problems = report
             .problems
             .iter()
@@ -123,19 +125,23 @@ impl Printer {
         if self.is_json {
             return print_json(&json!({"ok": false, "error": {
                 "code": error.code(),
-                "message": error.to_string(),
+                "message": message(error),
                 "node": error.node.as_ref().map(Address::to_string),
                 "open_slots": error.open_slots,
                 "slots_moved": error.slots_moved,
                 "problems": error.problems,
             }}));
         }
-        crate::eprint(&printable(&format!("quorate: {error}")));
+        crate::eprint(&printable(&format!("quorate: {}", message(error))));
         crate::eprint(match (is_read_only, &error.cause) {
             (true, _) => "Nothing was changed.",
             (false, Cause::Stopped) => "Run the same command again to continue.",
             (false, _) => "Remove the cause, and run the same command again to continue.",
         });
+    }
+
+    fn notes<'a>(&self, notes: impl IntoIterator<Item = &'a String>) {
+        notes.into_iter().for_each(|note| self.line(&format!("Note: {note}")));
     }
 
     fn problems(&self, operation: &Operation, problems: &[&String]) {
@@ -171,6 +177,13 @@ impl Printer {
                 format!("{} give up its keys with", start(node)),
                 command(&["remove-node", &seeds, node, "--force"]),
             ),
+            Remedy::RestartOrTakeOver { primary, replica } => (
+                format!(
+                    "wait for the failover, or {} give up its last writes with",
+                    start(primary)
+                ),
+                command(&["failover", &replica.to_string(), "--force"]),
+            ),
             Remedy::Manual(advice) => ((*advice).into(), None),
             _ => return None,
         })
@@ -192,6 +205,7 @@ impl Printer {
             "dry_run": is_dry_run,
             "changes": report.changes,
             "problems": self.problems_json(operation, report),
+            "notes": report.notes,
             "slots": report.moves.len(),
             "keys": operation.keys_moved().1,
         }));
@@ -203,6 +217,18 @@ impl Printer {
             true => crate::eprint(&printable(text)),
             false => crate::print(&printable(text)),
         }
+    }
+}
+
+/// Returns an error's message, with the option in place of the library's setting that it names.
+pub(super) fn message(error: &Error) -> String {
+    let text = error.to_string();
+    match error
+        .setting()
+        .and_then(|setting| Some((setting, text.split_once(setting)?)))
+    {
+        Some((setting, (before, after))) => format!("{before}--{}{after}", setting.replace('_', "-")),
+        None => text,
     }
 }
 
@@ -229,90 +255,4 @@ pub(super) fn duration(time: Duration) -> String {
 
 fn print_json(value: &Value) {
     crate::print(&value.to_string());
-}
-
-/// Sorts the shards by their first slots, each with its primary first.
-fn in_shard_order(nodes: &[NodeSummary]) -> Vec<&NodeSummary> {
-    let mut sorted = Vec::from_iter(nodes);
-    sorted.sort_by_cached_key(|node| {
-        let primary = nodes.iter().find(|other| Some(&other.id) == node.shard.as_ref());
-        let first_slot = primary.and_then(|primary| primary.slots.first().copied());
-        (
-            first_slot.unwrap_or(u16::MAX),
-            node.shard.clone(),
-            node.role != NodeRole::Primary,
-            node.address.clone(),
-        )
-    });
-    sorted
-}
-
-fn role(node: &NodeSummary) -> &'static str {
-    if node.role == NodeRole::Primary {
-        "primary"
-    } else {
-        "replica"
-    }
-}
-
-fn ranges(slots: &[u16]) -> Vec<(u16, u16)> {
-    SlotSet::from_iter(slots.iter().copied()).ranges()
-}
-
-fn node_json(node: &NodeSummary) -> Value {
-    json!({
-        "id": node.id,
-        "address": node.address.as_ref().map(Address::to_string),
-        "role": role(node),
-        "shard": node.shard,
-        "slots": ranges(&node.slots),
-        "keys": node.keys,
-        "version": node.version,
-    })
-}
-
-fn table(nodes: &[&NodeSummary]) -> Vec<String> {
-    let mut rows = vec![["NODE", "ROLE", "KEYS", "SERVER", "ID", "SLOTS"].map(String::from)];
-    for node in nodes {
-        let indent = if node.role == NodeRole::Primary { "" } else { "  " };
-        let silence = if node.has_refused { "refused" } else { "no answer" };
-        let address = node.address.as_ref().map_or("no address".into(), Address::to_string);
-        rows.push([
-            format!("{indent}{address}"),
-            role(node).into(),
-            node.keys.map_or("?".into(), count),
-            node.version.clone().unwrap_or(silence.into()),
-            node.id.clone(),
-            if node.role == NodeRole::Primary {
-                slots_cell(&node.slots)
-            } else {
-                String::new()
-            },
-        ]);
-    }
-    let width = |column: usize| rows.iter().map(|row| row[column].len()).max().unwrap_or(0);
-    let [node, role, keys, server, id] = [0, 1, 2, 3, 4].map(width);
-    let line = |[a, b, c, d, e, slots]: &[String; 6]| {
-        format!("{a:node$}  {b:role$}  {c:>keys$}  {d:server$}  {e:id$}  {slots}")
-            .trim_end()
-            .into()
-    };
-    rows.iter().map(line).collect()
-}
-
-fn slots_cell(slots: &[u16]) -> String {
-    if slots.is_empty() {
-        return "0".into();
-    }
-    let ranges = ranges(slots);
-    let texts = ranges
-        .iter()
-        .enumerate()
-        .take(MAX_RANGES + 1)
-        .map(|(index, (first, last))| match index {
-            MAX_RANGES => "...".into(),
-            _ if first == last => first.to_string(),
-            _ => format!("{first}-{last}"),
-        });
-    format!("{} ({})", count(slots.len() as u64), Vec::from_iter(texts).join(", "))
 }

@@ -587,7 +587,10 @@ impl World {
     pub fn info(&mut self, port: u16) -> String {
         let now = self.now;
         let redis = &self.redis[&port];
-        let mut info = format!("# Server\r\nrun_id:{}\r\n{}# Replication\r\n", redis.run_id, redis.more_info);
+        let mut info = format!(
+            "# Server\r\nrun_id:{}\r\n{}# Replication\r\n",
+            redis.run_id, redis.more_info
+        );
         let Some(master) = redis.master else {
             let replicas = self
                 .redis
@@ -615,9 +618,9 @@ impl World {
         } else {
             redis.down_since.get_or_insert(now);
         }
-        let down = redis.link_down_seconds.or(redis
-            .down_since
-            .map(|since| (now - since) / 1_000));
+        let down = redis
+            .link_down_seconds
+            .or(redis.down_since.map(|since| (now - since) / 1_000));
         info.push_str(&format!(
             "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:{master}\r\nmaster_link_status:{}\r\n",
             if up { "up" } else { "down" }

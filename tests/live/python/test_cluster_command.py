@@ -118,7 +118,7 @@ def test_a_clusters_whole_life_under_a_checked_writer(start, tmp_path, monkeypat
         assert shards() == (8, [4_096] * 4, 4_096)
         assert change("rebalance", seed)["changes"] == change("fix", seed)["changes"] == []
         change("remove-node", seed, replica)
-        change("remove-node", seed, primary)
+        change("remove-node", seed, primary, "--dissolve")
         assert shards() == (6, [5_461, 5_461, 5_462], None)
     if is_secure:
         for left_out, remedy in [(slice(3, 5), "--cacert"), (slice(5, 9), "--cert and --key")]:
@@ -134,8 +134,9 @@ def test_a_clusters_whole_life_under_a_checked_writer(start, tmp_path, monkeypat
 def test_nothing_changes_without_consent(group):
     seed, target = group.members[0], group.members[2]
     Ledger(group, [3]).write(7)
-    move = ["move", seed.address, "--to", target.id, "--slots", "0-9"]
+    move = ["move", seed.address, "--to", target.id, "--slots", "0-9", "--no-atomic"]
     plan = f"Plan:\n  move 10 slots (0-9) from {seed.address} to {target.address}\nSlots to move: 10. Keys in them: 7.\n"
+    plan += "Note: slots move key by key, because atomic migration is turned off\n"
     assert quorate(*move, "--dry-run", "--yes").stdout == plan + "This was a dry run, so nothing was changed.\n"
     assert quorate(*move, answer="no\n", code=1).stdout == plan + "Nothing was changed.\n"
     assert "--yes" in quorate(*move, code=2).stderr
@@ -153,8 +154,10 @@ def test_each_command_that_a_check_prints_repairs_its_problem(group):
     dead.kill()
     eventually("it is down", lambda: "is down" in quorate("check", source.address, code=1).stdout)
     output = quorate("check", source.address, code=1).stdout
-    assert re.search(rf"^{source.address} +primary +2 +\w+ [\d.]+ +{source.id} +5,461 \(0-5460\)$", output, re.MULTILINE)
-    assert re.search(rf"^{dead.address} +primary +\? +no answer", output, re.MULTILINE)
+    assert re.search(
+        rf"^{source.address} +primary +2 +\d+ [kM]B +\w+ [\d.]+ +{source.id} +5,461 \(0-5460\)$", output, re.MULTILINE
+    )
+    assert re.search(rf"^{dead.address} +primary +\? +\? +no answer", output, re.MULTILINE)
     assert f"Problem: {source.address}: is migrating slot 7\n  Remedy: run quorate cluster fix {source.address}\n" in output
     for command in re.findall("quorate cluster (.*)", output):
         quorate(*shlex.split(command), "--yes")
@@ -174,7 +177,7 @@ def test_eviction_needs_its_option(group):
     source.tell("SET", key(0), os.urandom(3_000_000))
     leave_free(target, "allkeys-lru", 2_000_000)
     move = ["move", source.address, "--to", target.id, "--slots", 0]
-    assert ("allow eviction" in quorate(*move, "--yes", code=1).stderr, group.owner(0)) == (True, source)
+    assert ("--allow-eviction" in quorate(*move, "--yes", code=1).stderr, group.owner(0)) == (True, source)
     assert "will evict" in quorate(*move, "--dry-run", "--allow-eviction").stdout
 
 
@@ -182,7 +185,7 @@ def test_the_options_reach_the_operation(group):
     source, _, target = group.members
     source.tell("SETRANGE", key(0), 60_000_000, "x")
     move = ["move", source.address, "--to", target.id, "--slots", 0, "--no-atomic", "--dry-run"]
-    assert "allow large keys" in quorate(*move, code=1).stderr
+    assert "--allow-large-keys" in quorate(*move, code=1).stderr
     assert "can cause a failover" in quorate(*move, "--allow-large-keys").stdout
     target.stand_still()
     assert "no answer within 2000 ms" in quorate(*move, "--timeout", "2s", code=1).stderr
@@ -196,13 +199,14 @@ def test_the_options_reach_the_operation(group):
 def test_no_atomic_moves_key_by_key(group, server):
     source, _, target = group.members
     Ledger(group, [0]).write(3)
-    quorate("move", source.address, "--to", target.id, "--slots", 0, "--no-atomic", "--yes")
+    quorate("move", source.address, "--to", target.id, "--slots", 0, "--no-atomic", "--allow-server-faults", "--yes")
     assert calls(target, "restore-asking") == 3
 
 
-def test_a_cluster_of_one_shard_is_created_after_a_warning(start):
+def test_a_cluster_of_one_shard_is_created_only_by_force(start):
     member = start()
-    assert "cannot fail over" in quorate("create", member.address, "--yes").stdout
+    assert "--force" in quorate("create", member.address, "--yes", code=2).stderr
+    assert "cannot fail over" in quorate("create", member.address, "--yes", "--force").stdout
     assert member.tell("SET", "key", "kept") == b"OK"
 
 
@@ -248,6 +252,9 @@ def test_ctrl_c_leaves_no_slot_open_and_a_second_run_continues(group):
     [
         ("check user:secret@localhost", 'found "localhost"'),
         ("check redis://127.0.0.1:1/3", "only a login and the addresses"),
+        ("check redis://admin:secret@127.0.0.1:1", "set REDISCLI_AUTH"),
+        ("failover 127.0.0.1:1,127.0.0.1:2", "the address of one node"),
+        ("rebalance 127.0.0.1:1 --by-memory --weight a=0", "cannot empty a primary"),
         ("check 127.0.0.1:1 --cacert file", "need --tls"),
         ("check 127.0.0.1:1 --user admin", "set REDISCLI_AUTH"),
         ("check 127.0.0.1:1", "127.0.0.1:1: unreachable"),
@@ -299,8 +306,9 @@ def test_a_plan_that_grows_while_the_question_is_open_needs_another_answer(group
         assert process.stderr.read(8) == "Proceed?"
         replica.tell("CLUSTER", "FAILOVER", "TAKEOVER")
         eventually("it is a primary", lambda: group.owner(16_000) is replica)
+        eventually("it has a replica", lambda: "master_link_status:up" in group.members[2].tell("INFO"))
         output = process.communicate("yes\nno\n")[0]
-    assert (process.returncode, "Slots to move: 5,461" in output, group.owner(16_000)) == (1, True, replica)
+    assert (process.returncode, "hand the shard of" in output, group.owner(16_000)) == (1, True, replica)
 
 
 def test_a_check_does_not_call_a_node_dead_that_refuses_its_login(group):
@@ -308,7 +316,7 @@ def test_a_check_does_not_call_a_node_dead_that_refuses_its_login(group):
     other.tell("CONFIG", "SET", "requirepass", "other")
     output = quorate("check", seed.address, code=1).stdout
     assert ("NOAUTH" in output, "this check omits its 5461 slots" in output) == (True, True)
-    assert re.findall("no answer|no node serves|remove-node|TAKEOVER", output) == []
+    assert re.findall("no answer|no node serves|remove-node|--force", output) == []
 
 
 def test_a_check_names_the_repair_of_a_member_that_was_reset(group):
@@ -330,7 +338,7 @@ def test_a_check_offers_only_the_primarys_removal_while_a_whole_shard_is_down(gr
 def test_a_repeated_run_still_waits_for_a_replica_that_has_not_synchronized(start):
     primary, replica = start(), start()
     primary.tell("ACL", "SETUSER", "default", "-psync", "-sync")
-    create = ["create", primary.address, replica.address, "--replicas", 1, "--yes"]
+    create = ["create", primary.address, replica.address, "--replicas", 1, "--yes", "--force"]
     with subprocess.Popen([QUORATE, "cluster", *map(str, create)], stdout=subprocess.DEVNULL) as process:
         eventually("it is a replica", lambda: replica.tell("ROLE")[0] == b"slave")
         process.kill()
@@ -345,8 +353,8 @@ def test_a_node_with_a_copied_id_is_refused(group):
         f"{seed.id} :0@0 myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n"
     )
     copy.start()
-    for action in ("add-node", "create"):
-        assert f"has the same node ID as {seed.address}" in quorate(action, copy.address, seed.address, "--yes", code=1).stderr
+    for action in (["add-node"], ["create", "--force"]):
+        assert f"has the same node ID as {seed.address}" in quorate(*action, copy.address, seed.address, "--yes", code=1).stderr
 
 
 def test_weights_that_are_all_0_are_invalid_input(group):

@@ -10,9 +10,9 @@ import pytest
 from clusters import Member
 from operations import Ledger, drive, once
 from quorate.cluster import tag_for_slot
-from quorate.cluster.operation import AddNode, Check, Create, Fix, MoveSlots, Rebalance, RemoveNode, Reshard, run
+from quorate.cluster.operation import AddNode, Check, Create, Dissolve, Fix, MoveSlots, Rebalance, RemoveNode, Reshard, run
 from sentinels import eventually, free_port, redis_server
-from test_cluster_operations import ATOMIC, failure, half_move
+from test_cluster_operations import ATOMIC, FAST, failure, half_move
 
 LIBRARY = "#!lua name=app\nredis.register_function('version', function() return {} end)"
 
@@ -60,7 +60,7 @@ def test_a_move_to_a_shard_with_an_older_replica_is_refused(group, server, tmp_p
     eventually("the roles are swapped", lambda: receiver.tell("ROLE")[0] == b"master")
     old.call("CLUSTER", "REPLICATE", receiver.id)
     Ledger(group, [0]).write()
-    error = refusal(group, MoveSlots([0], receiver.id))
+    error = refusal(group, MoveSlots([0], receiver.id), **FAST)
     assert (error.node, f"as a replica of {receiver.address} it would drop the keys" in str(error)) == (old.address, True)
 
 
@@ -80,7 +80,7 @@ def test_a_receiver_that_the_source_cannot_reach_gets_no_slot(group, is_silent, 
         eventually("all have the port", lambda: all(linked.search(one.tell("CLUSTER", "NODES")) for one in group.members))
         sent = []
         with pytest.raises(Exception, match=f"127.0.0.1:{port}: unreachable: {source.address} cannot send keys to it"):
-            drive([source.address, target.address], MoveSlots([0], target.id), sent.append, atomic=atomic)
+            drive([source.address, target.address], MoveSlots([0], target.id), sent.append, atomic=atomic, **FAST)
     timeouts = re.findall(rb"MIGRATE\r\n(?:.*\r\n){9}(\d+)\r\n", b"".join(sent))
     assert (timeouts, calls(source, "cluster|setslot"), calls(target, "cluster|setslot")) == ([b"666"] * 3, 0, 0)
 
@@ -139,7 +139,7 @@ def test_an_atomic_migration_ends_when_its_source_hangs(group, server):
     freeze = threading.Timer(0.5, source.stand_still)
     start = once("SLOTSRANGE" if server == "Valkey" else "IMPORT", freeze.start)
     with pytest.raises(Exception, match="is down") as raised:
-        drive(seed.address, MoveSlots(range(100), target.id), start, timeout_ms=8_000)
+        drive(seed.address, MoveSlots(range(100), target.id), start, timeout_ms=8_000, **FAST)
     assert raised.value.code == "primary_unreachable"
     assert b"active_tasks:1" not in target.tell("CLUSTER", "INFO")
 
@@ -149,7 +149,7 @@ def test_an_atomic_migration_may_outlast_the_timeout_while_keys_arrive(group, se
     source, _, target = group.members
     source.pipeline([("SET", key(0, index), os.urandom(20_000)) for index in range(50)])
     source.tell("CONFIG", "SET", "rdb-key-save-delay", 100_000)
-    assert run(source.address, MoveSlots([0], target.id), timeout_ms=2_000).problems == []
+    assert run(source.address, MoveSlots([0], target.id), timeout_ms=2_000, **FAST).problems == []
 
 
 @pytest.mark.parametrize("atomic", [False, True])
@@ -162,10 +162,10 @@ def test_slots_that_do_not_fit_stay_under_every_policy(group, policy, atomic):
     target.tell("CONFIG", "SET", "maxmemory-policy", policy, "maxmemory", number(target, "used_memory") + 6_000_000)
     # Without expiries, a volatile policy finds nothing to evict.
     options = {} if policy == "allkeys-lru" else {"allow_eviction": True}
-    error = refusal(group, MoveSlots(range(5_001), target.id), atomic=atomic, **options)
+    error = refusal(group, MoveSlots(range(5_001), target.id), atomic=atomic, **options, **FAST)
     assert (error.code, error.node, target.tell("DBSIZE")) == ("refused", target.address, 0)
-    assert ("allow eviction" in str(error)) == (policy == "allkeys-lru")
-    assert run(source.address, MoveSlots([0], target.id), atomic=atomic).problems == []
+    assert ("allow_eviction" in str(error)) == (policy == "allkeys-lru")
+    assert run(source.address, MoveSlots([0], target.id), atomic=atomic, **FAST).problems == []
 
 
 def test_evictions_are_announced_and_counted(group, caplog):
@@ -217,7 +217,7 @@ def test_stray_keys_cause_no_eviction_without_a_warning(group, is_allowed):
             assert "will evict" in run(owner.address, Fix(), dry_run=dry_run, allow_eviction=True).problems[0]
         else:
             error = failure(owner.address, Fix(), dry_run=dry_run)
-            assert ("allow eviction" in str(error), number(owner, "evicted_keys")) == (True, 0)
+            assert ("allow_eviction" in str(error), number(owner, "evicted_keys")) == (True, 0)
 
 
 @pytest.mark.parametrize("cause", ["large key", "noeviction", "allkeys-lru"])
@@ -300,7 +300,7 @@ def test_a_receiver_keeps_its_own_version_of_a_library(group):
     Ledger(group, [0]).write()
     source.tell("FUNCTION", "LOAD", LIBRARY.format(1))
     target.tell("FUNCTION", "LOAD", LIBRARY.format(2))
-    planned, report = (run(source.address, MoveSlots([0], target.id), dry_run=dry_run) for dry_run in (True, False))
+    planned, report = (run(source.address, MoveSlots([0], target.id), dry_run=dry_run, **FAST) for dry_run in (True, False))
     assert (report.problems, target.tell("FCALL", "version", 0), target.tell("DBSIZE")) == (planned.problems, 2, 1)
     assert f"{target.address}: keeps its own version of the function library app" in report.problems
 
@@ -311,8 +311,11 @@ def test_a_replication_user_that_cannot_write_causes_a_move_key_by_key(group):
     Ledger(group, [0]).write()
     target.tell("ACL", "SETUSER", "replication", "on", ">secret", "+psync", "+replconf", "+ping", "+cluster|syncslots")
     source.tell("CONFIG", "SET", "primaryuser", "replication", "primaryauth", "secret")
-    [problem] = run(source.address, MoveSlots([0], target.id)).problems
-    assert (problem.startswith("atomic slot migration is not used"), target.tell("DBSIZE")) == (True, 1)
+    notes = run(source.address, MoveSlots([0], target.id), **FAST).notes
+    assert (notes[-2].startswith("slots move key by key, because an atomic migration has failed"), target.tell("DBSIZE")) == (
+        True,
+        1,
+    )
 
 
 @pytest.mark.parametrize("replicas", [0, 1])
@@ -323,7 +326,7 @@ def test_a_cluster_of_one_shard_is_created_and_grows(tmp_path, request, replicas
     [problem] = run([member.address for member in first], Create(replicas), force=True).problems
     assert ("cannot fail over" in problem, first[0].tell("SET", key(0), "kept")) == (True, b"OK")
     run(first[0].address, AddNode(new.address))
-    run(first[0].address, MoveSlots([0], new.address))
+    run(first[0].address, MoveSlots([0], new.address), allow_less_redundancy=bool(replicas))
     assert new.tell("GET", key(0)) == b"kept"
 
 
@@ -349,9 +352,9 @@ def test_a_receiver_evicts_nothing_for_memory_beyond_the_keys_own(group, cause, 
             source.pipeline([("HSET", key(slot, index), *range(200)) for index in range(20)])
     target.pipeline([("SET", key(12_000, index), "kept") for index in range(100)])
     target.tell("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", number(target, "used_memory") + 9_000_000)
-    error = str(failure(source.address, MoveSlots(range(200), target.id), atomic=atomic))
-    assert ("OOM" in error, number(target, "evicted_keys")) == (True, 0)
-    assert ("has a lower hash-max-listpack-entries" in error) == (cause == "encoding")
+    error = str(failure(source.address, MoveSlots(range(200), target.id), atomic=atomic, **FAST))
+    reason = "OOM" if cause == "buffers" else "has a lower hash-max-listpack-entries"
+    assert (reason in error, "allow_eviction" in error, number(target, "evicted_keys")) == (True, True, 0)
 
 
 def test_the_limits_that_a_key_exceeds_are_named(group):
@@ -361,20 +364,20 @@ def test_the_limits_that_a_key_exceeds_are_named(group):
     source.tell("SET", key(1), "the probe")
     target.tell("CONFIG", "SET", "proto-max-bulk-len", "1mb", "client-output-buffer-limit", "replica 1mb 0 0")
     goal = MoveSlots([0], target.id)
-    refused, disconnected = run(source.address, goal, atomic=False, dry_run=True).problems
-    assert ("proto-max-bulk-len" in refused, "disconnect its replicas" in disconnected) == (True, True)
-    error = failure(source.address, goal, atomic=False)
+    assert refusal(group, goal, atomic=False).code == "unsafe"
+    warnings = str(run(source.address, goal, atomic=False, dry_run=True, allow_large_keys=True).problems)
+    assert ("may refuse a key" in warnings, "disconnect its replicas" in warnings) == (True, True)
+    error = failure(source.address, goal, atomic=False, allow_large_keys=True)
     assert ("firewall" in str(error), error.open_slots) == (False, [])
 
 
 @pytest.mark.parametrize("server", ATOMIC)
-def test_an_atomic_move_warns_of_a_key_beyond_the_replicas_buffer(group, server):
+def test_an_atomic_move_refuses_a_key_beyond_the_replicas_buffer(group, server):
     source, _, target = group.members
     run(source.address, AddNode(group.start_member().address, target.id))
     source.pipeline([("SET", key(1, index), "") for index in range(1_000)])
     source.tell("SETRANGE", key(0), 300_000_000, "end")
-    [problem] = run(source.address, MoveSlots([0], target.id), dry_run=True).problems
-    assert "may disconnect its replicas" in problem
+    assert "may disconnect its replicas" in str(refusal(group, MoveSlots([0], target.id), **FAST))
 
 
 def test_a_dry_run_after_a_crash_plans_each_slot_once(group):
@@ -392,7 +395,7 @@ def test_a_check_and_a_dry_run_evict_nothing_on_a_nearly_full_node(group):
     run(source.address, Check())
     leave_free(source, "allkeys-lru", 600_000)
     assert run(source.address, Check()).problems == []
-    [problem] = run(source.address, MoveSlots([0], target.id), dry_run=True).problems
+    problem = str(failure(source.address, MoveSlots([0], target.id), dry_run=True))
     assert (problem.startswith(f"{source.address}: is nearly full"), number(source, "evicted_keys")) == (True, 0)
 
 
@@ -418,39 +421,33 @@ def test_the_growth_of_a_receivers_backlog_needs_room_too(group):
 
 
 @pytest.mark.parametrize("server", ATOMIC)
-def test_a_plan_warns_of_each_future_replica_that_is_too_old(group, server, tmp_path):
+def test_a_plan_refuses_each_future_replica_that_is_too_old(group, server, tmp_path):
     program = shutil.which("redis-server", path=os.defpath)
     seed, new = group.members[0].address, [group.start_member() for _ in range(3)]
     old = [Member(tmp_path, free_port(), 2_000, program, 1) for _ in range(3)]
     group.members += old
 
     def named(goal, seeds=seed):
-        problems = run(seeds, goal, dry_run=True).problems
+        assert failure(seeds, goal, dry_run=True).code == "unsafe"
+        problems = run(seeds, goal, dry_run=True, allow_less_redundancy=True, **FAST).problems
         return {problem.split(": ")[0] for problem in problems if "may not read the snapshot" in problem}
 
     addresses = [str(member.address) for member in old]
     assert named(Create(1), [member.address for member in new + old]) == set(addresses)
     run(seed, AddNode(old[0].address))
     run(seed, AddNode(old[1].address, old[0].id))
-    assert named(RemoveNode(old[0].id)) == {addresses[1]}
+    assert named(Dissolve(old[0].id)) == {addresses[1]}
     old[0].tell("CLUSTER", "SETSLOT", 0, "IMPORTING", group.members[0].id)
     old[0].tell("CLUSTER", "SETSLOT", 0, "NODE", old[0].id)
-    eventually("it has a slot", lambda: not run(seed, Check()).problems)
-    assert (named(RemoveNode(old[0].id)), named(Rebalance({old[0].id: 0}))) == ({addresses[1]}, set(addresses[:2]))
-
-
-def test_a_plan_warns_of_fewer_than_three_primaries(group):
-    seed, _, last = group.members
-    for goal in (RemoveNode(last.id), Rebalance({last.id: 0}), Reshard(16_384, seed.id)):
-        [problem] = run(seed.address, goal, dry_run=True).problems
-        assert "cannot fail over" in problem
+    eventually("it has a slot", lambda: all("has no replica" in line for line in run(seed, Check()).problems))
+    assert (named(Dissolve(old[0].id)), named(Rebalance({old[0].id: 0}))) == ({addresses[1]}, set(addresses[:2]))
 
 
 def test_a_primary_that_needs_its_replica_is_named_before_and_after_its_removal(group):
     primary, replica = group.members[0], group.start_member()
     run(primary.address, AddNode(replica.address, primary.id))
     primary.tell("CONFIG", "SET", "min-replicas-to-write", 1)
-    assert any("may refuse writes" in line for line in run(primary.address, RemoveNode(replica.id), dry_run=True).problems)
-    run(primary.address, RemoveNode(replica.id))
+    assert "may refuse writes" in str(failure(primary.address, RemoveNode(replica.id)))
+    run(primary.address, RemoveNode(replica.id), allow_less_redundancy=True)
     expected = [f"{primary.address}: refuses writes, since it has no good replica"]
     eventually("a check finds it", lambda: run(primary.address, Check()).problems == expected)

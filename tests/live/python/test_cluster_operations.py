@@ -19,6 +19,7 @@ from quorate.cluster.operation import (
     AddNode,
     Check,
     Create,
+    Dissolve,
     Fix,
     MoveSlots,
     OperationError,
@@ -31,6 +32,8 @@ from sentinels import eventually, free_port, redis_server
 
 ROOT = Path(__file__).parents[3]
 MANUAL = (ROOT / "docs/reference/resharding.md").read_text("utf-8")
+FAST = {"allow_server_faults": True}
+"""Lets the servers of these tests migrate atomically, although a coincidence can make their releases lose data."""
 ATOMIC = [pytest.param(name, marks=pytest.mark.server(name)) for name in ("Redis server v=8", "Valkey")]
 
 
@@ -82,13 +85,13 @@ def test_a_cluster_grows_and_shrinks_under_writes(group):
             assert new.tell("FCALL", "one", 0) == 1
         assert (counts(group), progress[-1].done, progress[-1].total) == ([4_096] * 4 + [0], 4_096, 4_096)
         assert [run(seed, goal).changes for goal in goals] == [[]] * 3
-        planned = run(seed, RemoveNode(new.id), dry_run=True).changes
+        planned = run(seed, Dissolve(new.id), dry_run=True, allow_less_redundancy=True).changes
         assert f"give the replica {replica.address} another primary" in planned
-        assert run(new.address, RemoveNode(new.id)).changes == planned
+        assert run(new.address, Dissolve(new.id), allow_less_redundancy=True).changes == planned
     assert (len(new.view().nodes), new.tell("DBSIZE"), replica.tell("ROLE")[0]) == (1, 0, b"slave")
     assert "is not a member" in run(seed, RemoveNode(new.address)).problems[0]
     assert (ledger.missing(), run(seed, Rebalance()).moves) == ([], [])
-    eventually("the cluster is sound", lambda: not run(seed, Check()).problems)
+    eventually("the cluster is sound", lambda: all("has no replica" in line for line in run(seed, Check()).problems))
 
 
 def test_a_repeated_weight_of_0_does_not_empty_the_nodes_new_primary(group):
@@ -113,9 +116,9 @@ def test_a_new_run_finishes_after_a_crash_before_any_pipeline(group, atomic):
                 raise Crash
 
         with contextlib.suppress(Crash):
-            drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic))
+            drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic), **FAST)
             break
-        drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic))
+        drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic), **FAST)
         assert target.tell("EXISTS", *ledger.keys) == len(ledger.keys)
     assert (slot > 10, run(seed, Check()).problems) == (True, [])
     assert bool(re.search("restore-asking:calls=[1-9]", target.tell("INFO", "commandstats"))) != bool(atomic)
@@ -263,7 +266,9 @@ def test_an_atomic_migration_is_repeated_after_a_restart(group, server, side):
     source.tell("SAVE")
     source.tell("CONFIG", "SET", "rdb-key-save-delay", 200_000)
     restart = threading.Timer(0.5, lambda: (victim.kill(), victim.start()))
-    drive(source.address, MoveSlots([5], target.id), once("SLOTSRANGE" if server == "Valkey" else "IMPORT", restart.start))
+    drive(
+        source.address, MoveSlots([5], target.id), once("SLOTSRANGE" if server == "Valkey" else "IMPORT", restart.start), **FAST
+    )
     restart.join()
     assert (source.tell("DBSIZE"), target.tell("EXISTS", *ledger.keys)) == (0, 10)
 
@@ -279,7 +284,7 @@ def test_a_receiver_that_refuses_writes_gets_no_slot(replicated, cause):
         target.tell("BGSAVE")
         eventually("the save has failed", lambda: target.call("PING") != b"PONG")
     is_valkey_import = cause == "NOREPLICAS" and "valkey_version" in target.tell("INFO")
-    error = failure(source.address, MoveSlots([5], target.id), timeout_ms=4_000, atomic=not is_valkey_import)
+    error = failure(source.address, MoveSlots([5], target.id), timeout_ms=4_000, atomic=not is_valkey_import, **FAST)
     assert (error.code, error.node, error.open_slots, cause in str(error)) == ("refused", target.address, [], True)
     assert source.tell("EXISTS", *ledger.keys) == 3
 
@@ -291,7 +296,7 @@ def test_redis_does_not_import_atomically_without_restore(group):
     target.kill()
     target.command += ["--rename-command", "RESTORE", "OTHER"]
     target.start()
-    assert "has renamed" in run(source.address, MoveSlots([5], target.id)).problems[0]
+    assert "has renamed" in run(source.address, MoveSlots([5], target.id), **FAST).notes[0]
     assert target.tell("HGET", tag_for_slot(5), "field") == b"kept"
 
 
@@ -301,7 +306,7 @@ def test_an_unforeseen_error_in_an_import_is_reported(group):
     Ledger(group, [5]).write()
     refuse = once("IMPORT", lambda: target.tell("CONFIG", "SET", "min-replicas-to-write", 1))
     with pytest.raises(OperationError, match="refused imported commands"):
-        drive(source.address, MoveSlots([5], target.id), refuse)
+        drive(source.address, MoveSlots([5], target.id), refuse, **FAST)
     assert any("imported or replicated commands" in line for line in run(source.address, Check()).problems)
     stop = threading.Event()
     stop.set()
@@ -326,8 +331,8 @@ def test_a_slot_with_unusually_large_keys_is_refused_if_it_does_not_fit(group, s
     source.pipeline([("SET", f"{{{tag_for_slot(5)}}}{number}", os.urandom(100_000)) for number in range(150)])
     used = int(re.search(r"used_memory:(\d+)", target.tell("INFO", "memory"))[1])
     target.tell("CONFIG", "SET", "maxmemory", used + 4_000_000)
-    assert "OOM" in str(failure(source.address, MoveSlots([5], target.id)))
-    run(source.address, MoveSlots([6], target.id))
+    assert "OOM" in str(failure(source.address, MoveSlots([5], target.id), **FAST))
+    run(source.address, MoveSlots([6], target.id), **FAST)
     assert target.tell("DBSIZE") == 5_000
 
 
@@ -352,7 +357,9 @@ def test_a_stop_or_a_timeout_cancels_an_atomic_migration(group, server, code):
     target.tell("CLIENT", "PAUSE", 20_000, "WRITE")
     if code == "stopped":
         threading.Timer(1, stop.set).start()
-    error = failure(source.address, MoveSlots([5], target.id), timeout_ms=15_000 if code == "stopped" else 2_000, stop=stop)
+    error = failure(
+        source.address, MoveSlots([5], target.id), timeout_ms=15_000 if code == "stopped" else 2_000, stop=stop, **FAST
+    )
     target.tell("CLIENT", "UNPAUSE")
     run(source.address, Fix())
     assert (error.code, group.owner(5)) == (code, source)
@@ -366,7 +373,7 @@ def test_force_does_not_give_up_keys_that_a_replica_has(group):
     half_move(source, new, 7, ledger.keys)
     synchronize(new, replica)
     new.kill()
-    eventually("it is down", lambda: "TAKEOVER" in str(failure(source.address, Fix(), force=True, timeout_ms=500)))
+    eventually("it is down", lambda: "has not replaced it" in str(failure(source.address, Fix(), force=True, timeout_ms=500)))
     replica.tell("CLUSTER", "FAILOVER", "TAKEOVER")
     run(source.address, Fix(), force=True)
     assert ledger.missing() == []
@@ -379,10 +386,11 @@ def test_keys_of_all_databases_move(tmp_path, atomic):
         source, target = group.owner(0), group.owner(12_000)
         for database in (0, 3, 15):
             source.tell_in(database, "SET", tag_for_slot(0), database)
-        run(source.address, MoveSlots(range(300), target.id), atomic=atomic)
+        run(source.address, MoveSlots(range(300), target.id), atomic=atomic, **FAST)
         assert [target.tell_in(database, "GET", tag_for_slot(0)) for database in (0, 3, 15)] == [b"0", b"3", b"15"]
         small = group.add_primary()
-        assert "raise its cluster-databases" in str(failure(source.address, MoveSlots([0], small.id), atomic=atomic))
+        error = failure(source.address, MoveSlots([0], small.id), atomic=atomic, allow_less_redundancy=True)
+        assert "raise its cluster-databases" in str(error)
         assert small.tell("DBSIZE") == 0
 
 
@@ -407,7 +415,7 @@ def test_operations_work_with_an_acl_user_tls_and_custom_bus_ports(tmp_path, cap
         run(url, Create(), **tls)
         for slot, atomic in enumerate((False, True)):
             members[0].tell("SET", tag_for_slot(slot), "kept")
-            run(url, MoveSlots([slot], members[1].id), atomic=atomic, progress=True, **tls)
+            run(url, MoveSlots([slot], members[1].id), atomic=atomic, progress=True, **tls, **FAST)
             assert members[1].tell("GET", tag_for_slot(slot)) == b"kept"
     assert "[####################] 1/1 done" in capsys.readouterr().err
 

@@ -64,6 +64,25 @@ def test_slots_that_return_to_their_former_owner_keep_their_keys(tmp_path):
         assert (ledger.missing(), report.changes[1:]) == ([], [])
 
 
+def test_a_receiver_keeps_a_slot_that_it_had_marked_as_unclaimed(tmp_path):
+    """Redis 7.0.13 to 7.2.3 would give it back at the source's late ping, and delete its keys."""
+    with cluster(tmp_path, 15_000, replicas=0) as group:
+        receiver, source = group.owner(0), group.owner(16_383)
+        ledger, relay = Ledger(group, [12_000]), BusRelay(receiver, source)
+        ledger.write(5)
+        with relay.listener:
+            # One ping lacks the slot, as a late one can.
+            source.tell("CLUSTER", "DELSLOTS", 12_000)
+            relay.hold(PING)
+            relay.wait()
+            source.tell("CLUSTER", "ADDSLOTS", 12_000)
+            relay.release()
+            hooks = [once("NODE", lambda: relay.hold(PING)), once("NODE", relay.wait), once("NODE", relay.release, 2)]
+            goal = MoveSlots([12_000], receiver.id)
+            drive(receiver.address, goal, lambda data: [hook(data) for hook in hooks], atomic=False)
+        assert (group.owner(12_000), ledger.missing()) == (receiver, [])
+
+
 def test_a_late_meeting_does_not_hide_a_new_replica(tmp_path):
     """If the meeting arrives after the new role, Valkey 9.1 takes the replica for a primary for good."""
     with contextlib.ExitStack() as stack:

@@ -38,6 +38,8 @@ def run(
     keys_per_migrate: int | None = None,
     allow_large_keys: bool = False,
     allow_eviction: bool = False,
+    allow_less_redundancy: bool = False,
+    allow_server_faults: bool = False,
     progress: Callable[[Progress], object] | bool | None = None,
     stop: threading.Event | None = None,
 ) -> Report:
@@ -72,6 +74,8 @@ def run(
         keys_per_migrate=keys_per_migrate,
         allow_large_keys=allow_large_keys,
         allow_eviction=allow_eviction,
+        allow_less_redundancy=allow_less_redundancy,
+        allow_server_faults=allow_server_faults,
     )
     if progress is None:
         progress = sys.stderr is not None and sys.stderr.isatty()

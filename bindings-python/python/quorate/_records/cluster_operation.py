@@ -42,10 +42,36 @@ class AddNode:  # {@core cluster::operation::Goal::AddNode}
 
 @dataclass(frozen=True, slots=True)
 class RemoveNode:  # {@core cluster::operation::Goal::RemoveNode}
-    """Gives a node's slots and replicas to the other primaries, resets it, and makes all nodes forget it."""
+    """Resets a node, and makes all nodes forget it. A primary with slots first hands its shard to a replica."""
 
     node: NodeName  # {@core}
     """The node to remove."""
+
+
+@dataclass(frozen=True, slots=True)
+class Dissolve:  # {@core cluster::operation::Goal::Dissolve}
+    """Gives a primary's slots and replicas to the other primaries, and then removes it."""
+
+    node: NodeName  # {@core}
+    """The node to remove."""
+
+
+@dataclass(frozen=True, slots=True)
+class Failover:  # {@core cluster::operation::Goal::Failover}
+    """Makes a replica the primary of its shard, without losing a write. If its primary is down, this needs `force`."""
+
+    node: NodeName  # {@core}
+    """The replica that takes over."""
+
+
+@dataclass(frozen=True, slots=True)
+class Replicate:  # {@core cluster::operation::Goal::Replicate}
+    """Makes a replica, or a primary without slots, a replica in another shard."""
+
+    node: NodeName  # {@core}
+    """The node to move."""
+    primary: NodeName  # {@core}
+    """The primary that it replicates in the end."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,11 +103,34 @@ class Rebalance:  # {@core cluster::operation::Goal::Rebalance}
 
 
 @dataclass(frozen=True, slots=True)
+class RebalanceMemory:  # {@core cluster::operation::Goal::RebalanceMemory}
+    """Gives each primary its share of the memory that the keys take, also one that has no slots yet."""
+
+    weights: Mapping[str, float] | Mapping[Address, float] = field(default_factory=dict[str, float])  # {@core}
+    """The weights by node, which must be positive. An unlisted primary has weight 1."""
+
+
+@dataclass(frozen=True, slots=True)
 class Fix:  # {@core cluster::operation::Goal::Fix}
-    """Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners."""
+    """Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners. It then
+    lets each shard fail over, as far as a spare replica or a planned failover can.
+    """
 
 
-Goal: TypeAlias = Check | Create | AddNode | RemoveNode | MoveSlots | Reshard | Rebalance | Fix
+Goal: TypeAlias = (
+    Check
+    | Create
+    | AddNode
+    | RemoveNode
+    | Dissolve
+    | Failover
+    | Replicate
+    | MoveSlots
+    | Reshard
+    | Rebalance
+    | RebalanceMemory
+    | Fix
+)
 """The state into which an operation brings a cluster. Where a primary is expected, a replica stands for its primary."""
 
 
@@ -95,6 +144,8 @@ class Report:  # {@core cluster::operation::Report}
     """A line for each problem that needs an operator, such as a node that is down."""
     moves: Sequence[SlotMove] = field(repr=False)  # {@core}
     """The slots that moved for the goal, without repairs."""
+    notes: Sequence[str] = ()  # {@core}
+    """A line for each fact that needs no action: the path of the slots and its reason, and what was compared."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,19 +13,16 @@ from .address import Address as Address
 
 
 class Profile(enum.StrEnum):  # {@core sentinel::Profile}
-    """The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races."""
+    """The rules of failovers: those of Redis, or stricter ones without its known faults."""
 
     COMPAT = "compat"  # {@core}
-    """The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
-    Concurrent failovers of several masters therefore interfere, and one outage may have two leaders
-    (redis/redis#12865). Also, a leader that learns of a newer configuration may assign that epoch to the replica
-    that it promoted itself.
+    """The behaviour of Redis, for simulations and comparisons. It can promote an empty replica, let a restarted
+    master empty its replicas, and elect two leaders for one outage (redis/redis#12865).
     """
     STRICT = "strict"  # {@core}
-    """Stricter rules: votes are requested and counted in the epoch of the failover attempt, so there is at most one
-    leader per master and epoch. A newer configuration is adopted as a whole and ends an older failover, so there
-    is one master per epoch. This is safe alongside real sentinels, but the guarantees need all sentinels to use
-    it.
+    """There is at most one leader and one master per epoch. A replica without the data is never promoted, and a
+    master that restarts without it is failed over. This is safe alongside real sentinels, but the guarantees need
+    all sentinels to use it.
     """
 
 
@@ -139,7 +136,7 @@ class Config:  # {@core sentinel::Config} Its constructor raises `SettingError` 
     port: int = 26379  # {@core}
     """The port at which others reach this sentinel. `announce_port` overrides it. Default 26379."""
     profile: Profile = Profile.STRICT  # {@core}
-    """The rules for epochs and votes. Default `Profile.COMPAT`."""
+    """The rules of failovers. Default `Profile.STRICT`."""
     masters: Sequence[MasterConfig] = ()  # {@core}
     """The masters to monitor from the start. `SENTINEL MONITOR` and configuration lines can add more. A master
     removed with `SENTINEL REMOVE` stays removed after a restart, because the persisted lines record the removal.

@@ -1,4 +1,4 @@
-"""Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
+"""Cluster administration: check, create, add and remove nodes, fail over, move slots, rebalance, and repair.
 
 `run` brings a cluster to a goal while clients use it::
 
@@ -19,8 +19,10 @@ from .._records.cluster_operation import (
     Close,
     Connect,
     Create,
+    Dissolve,
     Done,
     Failed,
+    Failover,
     Fix,
     Goal,
     MoveSlots,
@@ -28,7 +30,9 @@ from .._records.cluster_operation import (
     Output,
     Progress,
     Rebalance,
+    RebalanceMemory,
     RemoveNode,
+    Replicate,
     Report,
     Reshard,
     Send,
@@ -40,8 +44,10 @@ __all__ = [
     "Close",
     "Connect",
     "Create",
+    "Dissolve",
     "Done",
     "Failed",
+    "Failover",
     "Fix",
     "Goal",
     "MoveSlots",
@@ -51,7 +57,9 @@ __all__ = [
     "Output",
     "Progress",
     "Rebalance",
+    "RebalanceMemory",
     "RemoveNode",
+    "Replicate",
     "Report",
     "Reshard",
     "Send",

@@ -32,10 +32,27 @@ pub enum Goal {
         /// The primary that the node replicates, if it is to be a replica.
         replica_of: Option<String>,
     },
-    /// Gives a node's slots and replicas to the other primaries, resets it, and makes all nodes forget it.
+    /// Resets a node, and makes all nodes forget it. A primary with slots first hands its shard to a replica.
     RemoveNode {
         /// The node to remove.
         node: String,
+    },
+    /// Gives a primary's slots and replicas to the other primaries, and then removes it.
+    Dissolve {
+        /// The node to remove.
+        node: String,
+    },
+    /// Makes a replica the primary of its shard, without losing a write. If its primary is down, this needs `force`.
+    Failover {
+        /// The replica that takes over.
+        node: String,
+    },
+    /// Makes a replica, or a primary without slots, a replica in another shard.
+    Replicate {
+        /// The node to move.
+        node: String,
+        /// The primary that it replicates in the end.
+        primary: String,
     },
     /// Moves slots, with their keys in all databases.
     MoveSlots {
@@ -56,7 +73,13 @@ pub enum Goal {
         /// The weights by node. An unlisted primary has weight 1. A node with weight 0 ends without slots.
         weights: Vec<(String, f32)>,
     },
-    /// Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners.
+    /// Gives each primary its share of the memory that the keys take, also one that has no slots yet.
+    RebalanceMemory {
+        /// The weights by node, which must be positive. An unlisted primary has weight 1.
+        weights: Vec<(String, f32)>,
+    },
+    /// Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners. It then lets
+    /// each shard fail over, as far as a spare replica or a planned failover can.
     Fix,
 }
 
@@ -69,10 +92,18 @@ impl Goal {
                 let primary = replica_of.as_deref().and_then(Address::parse);
                 primary.into_iter().chain([node.clone()]).collect()
             }
-            Self::RemoveNode { node } | Self::MoveSlots { to: node, .. } | Self::Reshard { to: node, .. } => {
-                Vec::from_iter(Address::parse(node))
+            Self::Replicate { node, primary } => [node, primary]
+                .into_iter()
+                .filter_map(|name| Address::parse(name))
+                .collect(),
+            Self::RemoveNode { node }
+            | Self::Dissolve { node }
+            | Self::Failover { node }
+            | Self::MoveSlots { to: node, .. }
+            | Self::Reshard { to: node, .. } => Vec::from_iter(Address::parse(node)),
+            Self::Rebalance { weights } | Self::RebalanceMemory { weights } => {
+                weights.iter().filter_map(|(node, _)| Address::parse(node)).collect()
             }
-            Self::Rebalance { weights } => weights.iter().filter_map(|(node, _)| Address::parse(node)).collect(),
         }
     }
 }
@@ -90,20 +121,26 @@ pub struct Config {
     pub password: Option<String>,
     /// Whether to report the changes without making them. Default false.
     pub dry_run: bool,
-    /// Whether to give up the keys of primaries that are down, to reverse a move that cannot finish, and to create a
+    /// Whether to give up the keys and writes of primaries that are down, to reverse a move that cannot finish, and to create a
     /// cluster of fewer than three primaries. Default false.
     pub force: bool,
-    /// Whether to use atomic slot migration where all nodes have it. Default true.
+    /// Whether to use atomic slot migration where it is known to be sound. Default true.
     pub atomic: bool,
     /// The longest wait without progress, in milliseconds. Default 120,000.
     pub timeout_ms: u64,
     /// The most keys in one `MIGRATE`, from 1 to 10,000. A node with large keys sends fewer. Default 250.
     pub keys_per_migrate: u32,
-    /// Whether to move a key that may block its nodes for longer than the node timeout, which can cause a failover.
-    /// Default false.
+    /// Whether to move a key that may block its nodes until they are failed over, that may exceed its receiver's
+    /// limits, or that cannot be measured. Default false.
     pub allow_large_keys: bool,
-    /// Whether a receiver may evict keys to make room for its new slots, after a warning. Default false.
+    /// Whether a move may make its nodes evict keys, after a warning. Default false.
     pub allow_eviction: bool,
+    /// Whether a change may leave slots unable to fail over, for lack of a usable replica or of a third primary. A fix
+    /// then changes no roles. Default false.
+    pub allow_less_redundancy: bool,
+    /// Whether to go on although a server's release has a fault that can lose data. Atomic migration is then also used
+    /// where only a coincidence can cause such a fault. Default false.
+    pub allow_server_faults: bool,
     /// A safety rule to violate. For tests.
     #[cfg(feature = "broken-rules")]
     #[cfg_attr(feature = "serde", serde(skip))]
@@ -124,6 +161,8 @@ impl Config {
             keys_per_migrate: 250,
             allow_large_keys: false,
             allow_eviction: false,
+            allow_less_redundancy: false,
+            allow_server_faults: false,
             #[cfg(feature = "broken-rules")]
             broken: None,
         }
@@ -160,7 +199,9 @@ impl Config {
             _ if self.username.is_some() && self.password.is_none() => "username needs a password".into(),
             _ if self.timeout_ms == 0 => "timeout_ms must be at least 1".into(),
             _ if !(1..=10_000).contains(&self.keys_per_migrate) => "keys_per_migrate must be from 1 to 10000".into(),
-            Goal::Check | Goal::AddNode { .. } if self.force => "force has no effect on this goal".into(),
+            Goal::Check | Goal::AddNode { .. } | Goal::Replicate { .. } if self.force => {
+                "force has no effect on this goal".into()
+            }
             Goal::Check | Goal::Create { .. } | Goal::AddNode { .. } if self.allow_large_keys => {
                 "this goal moves no keys, so allowing large keys has no effect".into()
             }
@@ -170,7 +211,12 @@ impl Config {
                 _ => return Ok(()),
             },
             Goal::Reshard { total, .. } if *total > SLOTS => format!("total must be at most 16384, found {total}"),
-            Goal::Rebalance { weights } if weights.iter().any(|(_, weight)| !(0.0..=f32::MAX).contains(weight)) => {
+            Goal::RebalanceMemory { weights } if weights.iter().any(|(_, weight)| *weight == 0.0) => {
+                "a balance of memory cannot empty a primary; balance by slots for a weight of 0".into()
+            }
+            Goal::Rebalance { weights } | Goal::RebalanceMemory { weights }
+                if weights.iter().any(|(_, weight)| !(0.0..=f32::MAX).contains(weight)) =>
+            {
                 return Err(PlanningError::InvalidWeight.into());
             }
             _ => return Ok(()),

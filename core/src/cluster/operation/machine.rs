@@ -7,10 +7,12 @@ use core::fmt;
 use super::connections::Connections;
 use super::obstacle::{Obstacle, Wait};
 use super::planner::Planner;
+use super::risk::Risk;
 use super::survey::health;
 use super::survey::{Survey, Surveyor};
 use super::task::Kind;
 use super::{Cause, Config, Error, Goal, NodeSummary, Output, Remedy};
+use crate::cluster::planning::PlanningError;
 
 /// The longest wait for a node that has never answered.
 const BRIEF_WAIT_MS: u64 = 5_000;
@@ -58,9 +60,14 @@ impl Operation {
     /// # Errors
     /// [`Cause::InvalidConfig`] or [`Cause::Planning`] if the settings or the goal are invalid for any cluster.
     pub fn new(config: Config, goal: Goal, now: u64) -> Result<Self, Error> {
-        config.check(&goal)?;
+        config.check(&goal).map_err(|cause| match cause {
+            Cause::Planning(PlanningError::TooFewPrimaries { primaries: 1.., .. }) => {
+                Obstacle::from(cause).unless(Risk::Force)
+            }
+            _ => cause.into(),
+        })?;
         let mut operation = Self {
-            surveyor: Surveyor::new(config.seeds.clone(), goal.addresses(), config.timeout_ms),
+            surveyor: Surveyor::new(config.seeds.clone(), &goal, config.timeout_ms),
             connections: Connections::new(&config.login()),
             planner: Planner::new(config, goal, now),
             phase: Phase::Paused { until: now },
@@ -193,7 +200,9 @@ impl Operation {
             self.last_progress = self.planner.now;
         }
         self.phase = Phase::Working(None);
-        if self.is_stopping && self.planner.drained.is_none() {
+        if let Err(difference) = self.planner.judge_arrivals(survey) {
+            self.decision = Err(difference);
+        } else if self.is_stopping && self.planner.drained.is_none() {
             self.decision = Err(Cause::Stopped.into());
             if let (Err(running), [_, ..]) = (
                 health::require(health::migrations(survey)),
@@ -227,6 +236,7 @@ impl Operation {
                 Ok(true) => {
                     self.report_progress("done".into());
                     self.planner.report_evictions();
+                    self.planner.report_comparisons();
                     let report = core::mem::take(&mut self.planner.report);
                     self.end(Output::Done { report });
                 }

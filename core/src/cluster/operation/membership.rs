@@ -4,19 +4,22 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::Goal;
+use super::connections::Pipeline;
 use super::obstacle::Obstacle;
 use super::output::describe;
 use super::planner::Planner;
+use super::risk::Risk;
 use super::survey::Survey;
 use super::survey::health;
+use super::survey::redundancy::TOO_FEW_PRIMARIES;
 use super::survey::status::Status;
+use super::task::{Kind, Task};
 use crate::cluster::Address;
 use crate::cluster::planning::PlanningError;
 use crate::host::is_ip;
 
 const NOT_EMPTY: &str = "is not empty: it has keys or slots, or knows the nodes of another cluster";
-
-pub(super) const TOO_FEW_PRIMARIES: &str = "with fewer than three primaries, the cluster cannot fail over by itself";
 
 impl Planner {
     pub(super) fn create(&mut self, survey: &Survey, replicas: usize) -> Result<bool, Obstacle> {
@@ -62,6 +65,7 @@ impl Planner {
                 .map(|&(replica, primary)| (nodes[replica], nodes[primary])),
         );
         for (replica, primary) in pairs.iter().filter(|(replica, _)| replica.is_primary()) {
+            self.check_future_replica(replica, primary)?;
             self.note_change(format!("make {replica} a replica of {primary}"));
         }
         if self.report.changes.is_empty() && nodes.iter().any(|node| node.map.nodes().len() < nodes.len()) {
@@ -89,7 +93,9 @@ impl Planner {
             .enumerate()
             .map(|(index, node)| self.join(survey, node, &nodes[..index]));
         health::require(meetings.filter_map(Result::err).collect())?;
-        let attached = pairs.iter().map(|(replica, primary)| self.attach(replica, primary));
+        let attached = pairs
+            .iter()
+            .map(|(replica, primary)| self.attach(survey, replica, primary));
         health::require(attached.filter_map(Result::err).collect())?;
         self.settle(survey)
     }
@@ -120,19 +126,28 @@ impl Planner {
                 };
                 return Err(Obstacle::invalid(address, reason));
             }
+            primary.map_or(Ok(()), |primary| self.check_future_replica(node, primary))?;
             self.note_change(match primary {
                 Some(primary) => format!("add {address} as a replica of {primary}"),
                 None => format!("add {address} as a primary"),
             });
         }
-        if let Some(primary) = primary.filter(|_| self.is_read_only()) {
-            self.plan_synchronization(node, primary);
+        let primary = primary.filter(|primary| primary.id() != node.id());
+        if let Some(primary) = primary {
+            let mut followers = survey
+                .nodes
+                .iter()
+                .filter(|other| other.follows.as_deref() == Some(node.id()));
+            followers.try_for_each(|follower| self.move_replica(survey, follower, primary))?;
+            if self.is_read_only() {
+                self.plan_synchronization(node, primary);
+            }
         }
         let others = Vec::from_iter(survey.nodes.iter().filter(|other| other.id() != node.id()));
         if !self.is_read_only() {
             self.join(survey, node, &others)?;
-            if let Some(primary) = primary.filter(|primary| primary.id() != node.id()) {
-                self.attach(node, primary)?;
+            if let Some(primary) = primary {
+                self.attach(survey, node, primary)?;
             }
             health::require(health::members(survey))?;
             if survey.unowned().is_empty() {
@@ -162,15 +177,34 @@ impl Planner {
             .iter()
             .chain(&survey.outsiders)
             .find(|node| node.id() == id);
-        self.warn_of_min_replicas(survey, &id);
-        for replica in survey.replicas_of(&id) {
+        if let Some(node) = node.filter(|node| !node.is_primary()) {
+            self.require_other_copy(survey, node)?;
+        }
+        if !self.finish_change(survey)? {
+            return Ok(false);
+        }
+        let has_slots = node.is_some_and(|node| !node.slots.is_empty());
+        let hands_over = has_slots && !matches!(self.goal, Goal::Dissolve { .. });
+        match node {
+            Some(node) if hands_over => {
+                self.check_min_replicas(survey, node, node)?;
+                if !self.hand_over(survey, node)? {
+                    return Ok(false);
+                }
+            }
+            Some(node) if !node.is_primary() && self.report.changes.is_empty() => {
+                self.check_leaving_replica(survey, node)?
+            }
+            _ => {}
+        }
+        for replica in survey.replicas_of(&id).filter(|_| !hands_over) {
             self.note_change(format!("give the replica {replica} another primary"));
         }
         let is_reset = node.is_some_and(|node| node.is_alone() && node.slots.is_empty());
         if !is_reset && !self.move_slots(survey)? {
             return Ok(false);
         }
-        if !self.is_read_only() && node.is_some_and(|node| !node.slots.is_empty()) {
+        if !self.is_read_only() && has_slots {
             // A failover has given it slots since the plan was made.
             self.plan = None;
             return Ok(false);
@@ -184,10 +218,10 @@ impl Planner {
         if let Some(primary) = neediest {
             for replica in survey.replicas_of(&id) {
                 if node.is_none_or(|node| node.slots.is_empty()) {
-                    self.check_future_replica(replica, primary);
+                    self.check_future_replica(replica, primary)?;
                 }
                 if !self.is_read_only() {
-                    return self.attach(replica, primary).map(|()| false);
+                    return self.attach(survey, replica, primary).map(|()| false);
                 }
             }
         }
@@ -210,18 +244,34 @@ impl Planner {
         Ok(aware.count() == 0)
     }
 
-    /// Warns if the primary of a replica that leaves may refuse writes without it. `INFO` lacks the minimum.
-    fn warn_of_min_replicas(&mut self, survey: &Survey, id: &str) {
-        // A primary that gives away its slots is a replica for a moment, which no primary has counted on.
-        if self.plan.is_none()
-            && let Some(replica) = survey.node(id).filter(|node| !node.is_primary())
-            && let Ok(primary) = self.primary_for(survey, id)
-            && !primary.info("min_slaves_good_slaves").is_empty()
-        {
-            self.warn(format!(
-                "{primary}: has min-replicas-to-write, so it may refuse writes without {replica}"
-            ));
+    /// Warns if a shard loses its last replica. The goal names that node, so this needs no further consent.
+    fn check_leaving_replica(&mut self, survey: &Survey, replica: &Status) -> Result<(), Obstacle> {
+        let Some(primary) = replica.primary().and_then(|id| survey.node(id)) else {
+            return Ok(());
+        };
+        self.check_min_replicas(survey, primary, replica)?;
+        if !primary.slots.is_empty() && survey.replicas_of(primary.id()).count() == 1 {
+            self.warn(last_replica_warning(primary));
         }
+        Ok(())
+    }
+
+    /// Fails if a shard may refuse writes without one of its nodes, unless that is allowed. `INFO` lacks the minimum.
+    fn check_min_replicas(&mut self, survey: &Survey, primary: &Status, leaving: &Status) -> Result<(), Obstacle> {
+        if primary.info("min_slaves_good_slaves").is_empty() {
+            return Ok(());
+        }
+        let harm = format!("has min-replicas-to-write, so its shard may refuse writes without {leaving}");
+        match survey.replicas_of(primary.id()).count() {
+            ..=1 => self.take_risk(
+                Risk::LessRedundancy,
+                primary.address(),
+                &harm,
+                "add another replica first",
+            )?,
+            _ => self.warn(format!("{primary}: {harm}")),
+        }
+        Ok(())
     }
 
     /// Returns the ID of the node to remove, or `None` if an earlier run may have removed it.
@@ -258,7 +308,7 @@ impl Planner {
     }
 
     /// Waits until a node and all `others` know each other. It meets each, which is faster than gossip.
-    fn join(&mut self, survey: &Survey, node: &Status, others: &[&Status]) -> Result<(), Obstacle> {
+    pub(super) fn join(&mut self, survey: &Survey, node: &Status, others: &[&Status]) -> Result<(), Obstacle> {
         let mut result = Ok(());
         for other in others
             .iter()
@@ -273,52 +323,26 @@ impl Planner {
         result
     }
 
-    fn meet(&mut self, survey: &Survey, node: &Status, other: &Status) -> Result<(), Obstacle> {
-        let address = survey
-            .listing(other)
-            .and_then(|line| line.address.as_ref())
-            .unwrap_or(other.address());
-        let ip = Some(&address.host)
-            .filter(|host| is_ip(host))
-            .or(other.local_ip.as_ref());
-        let ip =
-            ip.ok_or_else(|| Obstacle::invalid(address, "does not answer CLIENT INFO; name it by its IP address"))?;
-        let (port, bus_port) = (address.port.to_string(), other.me.bus_port.map(|port| port.to_string()));
-        let words = ["CLUSTER", "MEET", ip, &port].into_iter().chain(bus_port.as_deref());
-        self.command(node, &Vec::from_iter(words));
+    pub(super) fn meet(&mut self, survey: &Survey, node: &Status, other: &Status) -> Result<(), Obstacle> {
+        let pipeline = meeting(Pipeline::default(), survey, other)?;
+        self.tasks.push_back(Task::new(&node.peer, pipeline, Kind::Command));
         Ok(())
     }
+}
 
-    /// Reports what [`Self::attach`] would meet. An earlier run may have left only the wait.
-    fn plan_synchronization(&mut self, replica: &Status, primary: &Status) {
-        if replica.info("master_link_status") == "up" {
-            return;
-        }
-        if !replica.is_primary() {
-            self.note_change(format!("wait until {replica} has synchronized with {primary}"));
-        }
-        self.check_future_replica(replica, primary);
-    }
+/// Appends the command that makes a node meet `other`.
+pub(super) fn meeting(pipeline: Pipeline, survey: &Survey, other: &Status) -> Result<Pipeline, Obstacle> {
+    let listed = survey.listing(other).and_then(|line| line.address.as_ref());
+    let address = listed.unwrap_or(other.address());
+    let ip = Some(&address.host)
+        .filter(|host| is_ip(host))
+        .or(other.local_ip.as_ref());
+    let ip = ip.ok_or_else(|| Obstacle::invalid(address, "does not answer CLIENT INFO; name it by its IP address"))?;
+    let (port, bus_port) = (address.port.to_string(), other.me.bus_port.map(|port| port.to_string()));
+    let words = ["CLUSTER", "MEET", ip, &port].into_iter().chain(bus_port.as_deref());
+    Ok(pipeline.and(&Vec::from_iter(words)))
+}
 
-    /// Waits until a node replicates a primary. Before its first snapshot it cannot replace that primary.
-    fn attach(&mut self, replica: &Status, primary: &Status) -> Result<(), Obstacle> {
-        if replica.primary() != Some(primary.id()) {
-            // A `MEET` in flight still calls the node a primary. If it arrives last, Valkey 9.1 may believe that for
-            // good (valkey-io/valkey#5807).
-            if replica.is_meeting {
-                return Err(Obstacle::unsettled(replica.address(), "is meeting a new node"));
-            }
-            self.command(replica, &["CLUSTER", "REPLICATE", primary.id()]);
-        } else if replica.info("master_link_status") == "up" {
-            return Ok(());
-        }
-        let reason = match (replica.version(), primary.version()) {
-            (own, other) if own != other => format!("; it runs {own}, and may not read the snapshot of {other}"),
-            _ => String::new(),
-        };
-        Err(Obstacle::unsettled(
-            replica.address(),
-            format!("has not synchronized with {primary}{reason}"),
-        ))
-    }
+pub(super) fn last_replica_warning(primary: &Status) -> String {
+    format!("{primary}: will have no replica, so its shard cannot fail over until it gets one")
 }

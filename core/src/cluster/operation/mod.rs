@@ -1,4 +1,4 @@
-//! Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
+//! Cluster administration: check, create, add and remove nodes, fail over, move slots, rebalance, and repair.
 //!
 //! An [`Operation`] surveys all nodes, takes one step towards its [`Goal`], and surveys again. Its durable state is the
 //! cluster's own, so after a crash a new operation with the same goal finishes the work.
@@ -48,6 +48,8 @@ mod output;
 mod planner;
 mod preflight;
 mod repair;
+mod risk;
+mod roles;
 mod survey;
 mod task;
 

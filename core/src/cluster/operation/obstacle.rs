@@ -2,6 +2,7 @@
 
 use alloc::string::{String, ToString};
 
+use super::risk::Risk;
 use super::{Cause, Error};
 use crate::cluster::Address;
 use crate::cluster::planning::PlanningError;
@@ -30,6 +31,8 @@ pub(super) struct Obstacle {
     pub(super) node: Option<Address>,
     pub(super) cause: Cause,
     pub(super) wait: Wait,
+    /// The risk whose setting would let the operation go on.
+    pub(super) risk: Option<Risk>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -48,6 +51,7 @@ impl Obstacle {
             node: Some(node.clone()),
             cause,
             wait: Wait::UntilTimeout,
+            risk: None,
         }
     }
 
@@ -63,6 +67,13 @@ impl Obstacle {
         Self { wait, ..self }
     }
 
+    pub(super) fn unless(self, risk: Risk) -> Self {
+        Self {
+            risk: Some(risk),
+            ..self
+        }
+    }
+
     pub(super) fn text(&self) -> String {
         Error::from(self.clone()).to_string()
     }
@@ -74,6 +85,7 @@ impl From<Cause> for Obstacle {
             node: None,
             cause,
             wait: Wait::Never,
+            risk: None,
         }
     }
 }
@@ -85,8 +97,12 @@ impl From<PlanningError> for Obstacle {
 }
 
 impl From<Obstacle> for Error {
-    fn from(Obstacle { node, cause, .. }: Obstacle) -> Self {
-        Self { node, ..cause.into() }
+    fn from(Obstacle { node, cause, risk, .. }: Obstacle) -> Self {
+        Self {
+            node,
+            risk,
+            ..cause.into()
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
+use super::risk::Risk;
 use crate::cluster::Address;
 use crate::cluster::bus::SlotSet;
 use crate::cluster::planning::{PlanningError, SlotMove};
@@ -73,6 +74,8 @@ pub struct Report {
     pub problems: Vec<String>,
     /// The slots that moved for the goal, without repairs.
     pub moves: Vec<SlotMove>,
+    /// A line for each fact that needs no action: the path of the slots and its reason, and what was compared.
+    pub notes: Vec<String>,
 }
 
 /// The reason why a cluster operation ended before its goal, and the state that it left.
@@ -89,6 +92,7 @@ pub struct Error {
     pub slots_moved: u16,
     /// The [problems](Report::problems) that were found before. The message ends with them.
     pub problems: Box<[String]>,
+    pub(super) risk: Option<Risk>,
 }
 
 impl Error {
@@ -104,7 +108,14 @@ impl Error {
             Cause::Planning(error) => error.code(),
             Cause::KeyTooLarge(_) => "key_too_large",
             Cause::Stopped => "stopped",
+            Cause::Unsafe(_) => "unsafe",
+            Cause::KeysMissing(_) => "keys_missing",
         }
+    }
+
+    /// Returns the name of the setting that would allow what the operation has refused, if there is one.
+    pub fn setting(&self) -> Option<&'static str> {
+        self.risk.map(Risk::setting)
     }
 }
 
@@ -116,6 +127,7 @@ impl From<Cause> for Error {
             open_slots: Vec::new(),
             slots_moved: 0,
             problems: Box::default(),
+            risk: None,
         }
     }
 }
@@ -126,6 +138,9 @@ impl fmt::Display for Error {
             write!(f, "{node}: ")?;
         }
         self.cause.fmt(f)?;
+        if let Some(setting) = self.setting() {
+            write!(f, ", or accept the risk with {setting}")?;
+        }
         if self.slots_moved > 0 {
             write!(f, "; slots moved: {}", self.slots_moved)?;
         }
@@ -169,6 +184,12 @@ pub enum Cause {
     /// A key is too large to move without the risk of a failover.
     #[error("{0}")]
     KeyTooLarge(String),
+    /// The next step could lose data or a shard's failover, and the setting that allows it is off.
+    #[error("{0}")]
+    Unsafe(String),
+    /// A receiver has fewer keys than its source had, and no deletion explains that.
+    #[error("{0}")]
+    KeysMissing(String),
 }
 
 /// Describes slots for a message: `slot 5`, or `4 slots (5-7, 9)`.

@@ -6,6 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::migration::atomic::{Attempts, import_errors};
+use super::migration::comparison::Comparisons;
+use super::migration::marks::Marks;
 use super::migration::migrate::Retries;
 use super::migration::moves::Assignment;
 use super::migration::transfer::Drained;
@@ -13,8 +15,10 @@ use super::obstacle::Obstacle;
 use super::preflight::Checked;
 use super::preflight::inventory::Inventory;
 use super::preflight::memory::Evictions;
+use super::preflight::path::Choice;
 use super::repair::Repairs;
 use super::repair::stray_keys::Census;
+use super::roles::Roles;
 use super::survey::Survey;
 use super::survey::health;
 use super::survey::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
@@ -57,6 +61,10 @@ pub(super) struct Planner {
     pub(super) attempts: Attempts,
     /// Whether the remaining slots are to move atomically.
     pub(super) is_atomic: bool,
+    pub(super) path: Choice,
+    pub(super) marks: Marks,
+    pub(super) comparisons: Comparisons,
+    pub(super) roles: Roles,
     pub(super) inventory: Inventory,
     pub(super) checked: Vec<Checked>,
     /// The bytes that each link's node has got since the last survey. In a dry run, those that repairs would send it.
@@ -94,6 +102,10 @@ impl Planner {
             disagreement: None,
             attempts: Attempts::default(),
             is_atomic: false,
+            path: Choice::default(),
+            marks: Marks::default(),
+            comparisons: Comparisons::default(),
+            roles: Roles::default(),
             inventory: Inventory::default(),
             checked: Vec::new(),
             arrivals: BTreeMap::new(),
@@ -129,12 +141,18 @@ impl Planner {
             return self.create(survey, replicas);
         }
         survey.require_cluster(&self.config.seeds)?;
+        self.attach_emptied(survey)?;
         let is_done = match self.goal.clone() {
             Goal::Check => self.check(survey),
             Goal::AddNode { node, replica_of } => self.add_node(survey, &node, replica_of.as_deref())?,
-            Goal::RemoveNode { node } => self.remove_node(survey, &node)?,
+            Goal::RemoveNode { node } | Goal::Dissolve { node } => self.remove_node(survey, &node)?,
+            Goal::Failover { node } => self.fail_over(survey, &node)?,
+            Goal::Replicate { node, primary } => self.replicate(survey, &node, &primary)?,
             // The other repairs cannot be foreseen until the nodes have met.
-            Goal::Fix => (self.reintroduce(survey)? && self.is_read_only()) || self.move_slots(survey)?,
+            Goal::Fix => {
+                (self.reintroduce(survey)? && self.is_read_only())
+                    || (self.move_slots(survey)? && self.mend_roles(survey)?)
+            }
             _ => self.move_slots(survey)?,
         };
         if is_done {
@@ -148,6 +166,8 @@ impl Planner {
         self.tasks.clear();
         self.checked.clear();
         self.repairs.abandon_rehearsal();
+        self.marks.abandon();
+        self.comparisons.abandon_count();
         self.arrivals = BTreeMap::new();
         (self.census, self.drained) = (None, None);
         self.last_failure = Some(obstacle.clone());
@@ -164,6 +184,12 @@ impl Planner {
             self.has_progressed = true;
         }
         self.step = text;
+    }
+
+    pub(super) fn note(&mut self, text: String) {
+        if !self.report.notes.contains(&text) {
+            self.report.notes.push(text);
+        }
     }
 
     pub(super) fn note_problem(&mut self, text: String) {

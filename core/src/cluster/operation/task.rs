@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::connections::{Peer, Pipeline};
 use super::migration::atomic::Preparation;
+use super::migration::comparison::Counting;
 use super::migration::drain::{Drain, Stage};
 use super::migration::functions::Listing;
 use super::obstacle::{Obstacle, is_error_with, require_success};
@@ -13,6 +14,7 @@ use super::planner::Planner;
 use super::preflight::formats::Comparison;
 use super::preflight::inventory::Tally;
 use super::preflight::memory::Encodings;
+use super::preflight::path::StreamSearch;
 use super::repair::duplicates::{Duplicate, Step};
 use super::repair::stray_keys::Count;
 use super::survey::status::Status;
@@ -35,7 +37,10 @@ pub(super) enum Kind {
     Claim,
     /// Tells a source its slots' new owner. It may have become a replica by then.
     Release,
+    /// Makes a node forget a slot's owner. It may refuse the pause that follows.
+    Forget,
     Atomic(Preparation),
+    Batch(Counting),
     Count(Count),
     Drain(Box<Drain>, Stage),
     Duplicate(Box<Duplicate>, Step),
@@ -47,6 +52,7 @@ pub(super) enum Kind {
         largest: u64,
         has_replicas: bool,
     },
+    Streams(StreamSearch),
     Tally(Box<Tally>),
 }
 
@@ -89,11 +95,13 @@ impl Planner {
             Kind::Command | Kind::Claim | Kind::Release => {
                 return require_success(&peer.address, replies);
             }
-            Kind::Encodings(step) => self.encodings_read(peer, step, replies),
+            Kind::Forget => return require_success(&peer.address, &replies[..replies.len().min(1)]),
+            Kind::Batch(counting) => return self.batch_counted(peer, counting, replies),
+            Kind::Streams(search) => self.streams_listed(peer, search, replies),
+            Kind::Encodings(step) => self.encodings_read(peer, step, replies)?,
             Kind::Format(comparison) => comparison.replied(replies)?,
             Kind::Limits { largest, has_replicas } => {
-                self.limits_read(&peer.address, largest, has_replicas, replies);
-                Vec::new()
+                return self.limits_read(&peer.address, largest, has_replicas, replies);
             }
             Kind::Tally(tally) => self.tallied(peer, *tally, replies)?,
             Kind::Duplicate(duplicate, step) => self.copy_read(peer, *duplicate, step, replies)?,

@@ -15,7 +15,9 @@ use crate::sentinel::monitoring::instance::{Flags, Role};
 impl Sentinel {
     /// Starts to check a master that has a new run ID. One that has served for long has writes of its own to lose.
     pub(crate) fn suspect_data_loss(&mut self, master: usize, info: &Info<'_>, now: Millis) {
-        let limit = self.instances[master].down_after.saturating_add(self.config.timing.info);
+        let limit = self.instances[master]
+            .down_after
+            .saturating_add(self.config.timing.info);
         let is_recent = info.is_loading || info.uptime_seconds.saturating_mul(1_000) <= limit;
         if self.config.profile == Profile::Strict && is_recent {
             self.instances[master].mark_rebooted(Flags::UNCHECKED, now);

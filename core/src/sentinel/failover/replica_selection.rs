@@ -90,9 +90,8 @@ impl Sentinel {
             return !master.with_info(|restarted| self.has_lost_writes(index, restarted));
         }
         // One that has restarted from its snapshot has never had a link either.
-        let has_same_history = || {
-            replica.with_info(|own| own.history.is_some() && master.with_info(|other| own.history == other.history))
-        };
+        let has_same_history =
+            || replica.with_info(|own| own.history.is_some() && master.with_info(|other| own.history == other.history));
         let state = &replica.replica;
         !state.link_up && (!has_history(state.offset) || (state.link_down_time < 0 && !has_same_history()))
     }

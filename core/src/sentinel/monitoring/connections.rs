@@ -31,10 +31,7 @@ impl Sentinel {
         let (instance, period) = (&self.instances[index], self.reconnect_period(index));
         let link = &mut self.links[instance.link];
         // Port 0 marks an invalid address.
-        if !link.disconnected
-            || instance.address.port == 0
-            || now.saturating_sub(link.last_reconnect) < period
-        {
+        if !link.disconnected || instance.address.port == 0 || now.saturating_sub(link.last_reconnect) < period {
             return;
         }
         link.record_reconnect(now);

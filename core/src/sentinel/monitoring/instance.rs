@@ -389,7 +389,9 @@ impl Instance {
 
     /// Passes the last INFO reply to `read`. Without one, all its fields are missing.
     pub(crate) fn with_info<T>(&self, read: impl FnOnce(&Info<'_>) -> T) -> T {
-        read(&Info::parse(&String::from_utf8_lossy(self.info.as_deref().unwrap_or_default())))
+        read(&Info::parse(&String::from_utf8_lossy(
+            self.info.as_deref().unwrap_or_default(),
+        )))
     }
 
     pub(crate) fn is(&self, flags: Flags) -> bool {

@@ -69,7 +69,11 @@ impl Sentinel {
         let link = &self.links[instance.link];
         let timing = &self.config.timing;
         if instance.kind == InstanceKind::Master
-            && (instance.is(Flags::S_DOWN | Flags::O_DOWN | Flags::FAILOVER_IN_PROGRESS | Flags::MASTER_REBOOT | Flags::UNCHECKED)
+            && (instance.is(Flags::S_DOWN
+                | Flags::O_DOWN
+                | Flags::FAILOVER_IN_PROGRESS
+                | Flags::MASTER_REBOOT
+                | Flags::UNCHECKED)
                 || instance.role_reported != Role::Master)
         {
             return NEXT_TICK;

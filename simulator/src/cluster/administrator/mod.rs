@@ -58,8 +58,11 @@ pub(crate) struct Administrator {
 
 impl Administrator {
     pub(super) fn new(id: u64, config: &ClusterConfig) -> Self {
+        let mut settings = Config::new((1..=config.members()).map(address).collect());
+        // A script chooses its own layout, and leaves the roles to the nodes.
+        settings.allow_less_redundancy = true;
         Self {
-            config: Config::new((1..=config.members()).map(address).collect()),
+            config: settings,
             orders: VecDeque::new(),
             goal: None,
             operation: None,

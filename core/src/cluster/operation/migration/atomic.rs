@@ -19,9 +19,7 @@
 //!   job sends an acknowledgement every second (`clusterSlotMigrationCron`).
 //! - Only the source can cancel (`clusterCommandCancelSlotMigrations`).
 //!
-//! Both resume the source's writes if the handover takes too long, and those writes may be lost (`asmCron`,
-//! `proceedWithSlotMigration`). Both rewrite streams as an AOF does, without pending entries whose messages are deleted
-//! (`rewriteStreamObject`).
+//! `preflight/releases.rs` has the faults of each release.
 
 use alloc::format;
 use alloc::string::String;
@@ -38,8 +36,6 @@ use crate::cluster::operation::task::{Kind, Task};
 use crate::cluster::planning::PlanningError;
 use crate::resp::Value;
 
-/// The limit of a batch. Each costs the source a fork, and progress shows only between them.
-const MAX_SLOTS: usize = 2_048;
 /// The number of failed migrations after which the slots move key by key.
 const MAX_FAILURES: u32 = 5;
 
@@ -80,13 +76,6 @@ pub(crate) enum Preparation {
 }
 
 impl Planner {
-    /// Returns the kind of atomic migration to use for a primary's slots, if any.
-    pub(crate) fn dialect(&self, survey: &Survey, from: &Status) -> Option<Servers> {
-        let is_capable = |node: &Status| node.dialect == from.dialect && node.migrations.is_some();
-        from.dialect
-            .filter(|_| self.config.atomic && survey.nodes.iter().all(is_capable))
-    }
-
     /// Gives up atomic migration if a Redis receiver or one of its replicas could drop imported keys.
     pub(crate) fn avoid_atomic_risks(&mut self, survey: &Survey, from: &Status, to: &Status) {
         if self.dialect(survey, from) != Some(Servers::Redis) {
@@ -134,9 +123,8 @@ impl Planner {
         Ok(())
     }
 
-    /// Starts to migrate the first batch of `slots`.
+    /// Starts to migrate a batch.
     pub(crate) fn migrate_atomically(&mut self, dialect: Servers, from: &Status, to: &Status, slots: &[u16]) {
-        let slots = &slots[..slots.len().min(MAX_SLOTS)];
         let mut queue = |node: &Status, words: Vec<&str>, step| {
             self.tasks
                 .push_back(Task::new(&node.peer, Pipeline::of(&words), Kind::Atomic(step)));
@@ -167,21 +155,16 @@ impl Planner {
                 ));
             }
             (Preparation::Start(_), [error]) if error.is_error() && rules_out_atomic(&text(error)) => {
-                self.fall_back(&text(error));
+                self.fall_back(&format!(
+                    "{} refuses an atomic migration: {}",
+                    peer.address,
+                    text(error)
+                ));
             }
             (Preparation::Start(slots), [reply]) if !reply.is_error() => self.attempts.slots = slots,
             _ => require_success(&peer.address, replies)?,
         }
         Ok(())
-    }
-
-    /// Moves all further slots key by key.
-    pub(crate) fn fall_back(&mut self, reason: &str) {
-        self.note_problem(format!("atomic slot migration is not used, because of this: {reason}"));
-        self.config.atomic = false;
-        self.is_atomic = false;
-        self.tasks.clear();
-        self.checked.clear();
     }
 
     fn migration_failed(&mut self, from: &Status, to: &Status) -> Obstacle {
@@ -195,7 +178,7 @@ impl Planner {
         let reason = format!("{received} (its source {from} reports: {sent})");
         self.attempts.failures += 1;
         if rules_out_atomic(&received) || rules_out_atomic(&sent) || self.attempts.failures >= MAX_FAILURES {
-            self.fall_back(&reason);
+            self.fall_back(&format!("an atomic migration has failed: {reason}"));
             self.has_progressed = true;
         }
         Obstacle::new(to.address(), PlanningError::MigrationFailed(reason).into())

@@ -77,7 +77,9 @@ impl Planner {
                 Some(_) => {
                     self.note_problem(format!("{node}: keeps its own version of the function library {title}"));
                     if self.is_atomic && listing.is_replaced_by_import {
-                        self.fall_back(&format!("it would overwrite the function library {title} on {node}"));
+                        self.fall_back(&format!(
+                            "an atomic import would overwrite the function library {title} on {node}"
+                        ));
                     }
                 }
                 None => {

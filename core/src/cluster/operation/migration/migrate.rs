@@ -11,6 +11,7 @@ use crate::cluster::operation::Cause;
 use crate::cluster::operation::connections::{Peer, Pipeline};
 use crate::cluster::operation::obstacle::{Obstacle, Wait, is_error_with, require_success, text};
 use crate::cluster::operation::planner::Planner;
+use crate::cluster::operation::risk::Risk;
 use crate::cluster::operation::survey::status::Status;
 use crate::cluster::{Address, key_slot};
 use crate::host::is_ip;
@@ -19,8 +20,8 @@ use crate::resp::{Bytes, Value};
 /// The size at which a `MIGRATE` aims. A larger key is sent alone.
 pub(crate) const BYTES_PER_MIGRATE: u64 = 1 << 20;
 
-/// The speed that a move is assumed to reach, in bytes of `MEMORY USAGE`.
-const BYTES_PER_MS: u64 = 25_000;
+/// The speed that a move is assumed to reach, in bytes of `MEMORY USAGE`. It is a third of a usual server's.
+const BYTES_PER_MS: u64 = 8_000;
 
 /// A probe's receiver only has to read a small key and refuse it.
 const PROBE_TIMEOUT_MS: u64 = 1_000;
@@ -99,22 +100,17 @@ impl Planner {
         self.node_timeout_ms.saturating_mul(BYTES_PER_MS).max(BYTES_PER_MIGRATE)
     }
 
-    /// Returns the size of the largest key that needs no warning. It moves within the node timeout on a server that is
-    /// three times slower than assumed, and no slow receiver can prolong that.
+    /// Returns the size of the largest key that needs neither a refusal nor a warning.
     pub(crate) fn harmless_size(&self) -> u64 {
         match self.config.allow_large_keys {
             true => BYTES_PER_MIGRATE,
-            false => self.third_of_size_limit(),
+            false => self.key_size_limit(),
         }
     }
 
-    fn third_of_size_limit(&self) -> u64 {
-        (self.key_size_limit() / 3).max(BYTES_PER_MIGRATE)
-    }
-
-    /// Returns whether a key could outlast the ordinary timeout on a server that is ten times slower than assumed.
+    /// Returns whether a key could outlast the ordinary timeout on a slow server.
     fn is_large(&self, size: u64) -> bool {
-        size > (self.key_size_limit() / 30).max(BYTES_PER_MIGRATE)
+        size > (self.key_size_limit() / 10).max(BYTES_PER_MIGRATE)
     }
 
     /// Returns the timeout of an ordinary `MIGRATE`. The server may wait twice, as it retries once by itself.
@@ -138,7 +134,6 @@ impl Planner {
     }
 
     /// Fails if a key could block its sender for the node timeout, unless that is allowed and has not happened yet.
-    /// Warns of one that could do so with slower nodes.
     pub(crate) fn require_movable(&mut self, from: &Address, key: &Key) -> Result<(), Obstacle> {
         if self.retries.blocking_keys.contains(&key.name) {
             let reason = "is still there after it has blocked its source, probably because of a failover; raise \
@@ -146,7 +141,10 @@ impl Planner {
             return Err(too_large(from, format!("{} {reason}", key.describe())));
         }
         if key.size <= self.key_size_limit() {
-            self.warn_of_slow_nodes(from, key);
+            if self.may_block(key.size) {
+                let cause = "large keys are allowed, so each may block it until the operation's timeout";
+                self.warn(format!("{from}: {cause}; with a slow node, that can cause a failover"));
+            }
             return Ok(());
         }
         let risk = format!(
@@ -159,19 +157,8 @@ impl Planner {
             return Ok(());
         }
         let enough = key.size.div_ceil(BYTES_PER_MS).next_multiple_of(1_000);
-        let remedy = format!("raise cluster-node-timeout to {enough} on all nodes, split the key, or allow large keys");
-        Err(too_large(from, format!("{risk}; {remedy}")))
-    }
-
-    fn warn_of_slow_nodes(&mut self, from: &Address, key: &Key) {
-        let cause = if key.size > self.third_of_size_limit() {
-            format!("{} may block it for much of the node timeout", key.describe())
-        } else if self.may_block(key.size) {
-            "large keys are allowed, so each may block it until the operation's timeout".into()
-        } else {
-            return;
-        };
-        self.warn(format!("{from}: {cause}; with a slow node, that can cause a failover"));
+        let remedy = format!("raise cluster-node-timeout to {enough} on all nodes or split the key");
+        Err(too_large(from, format!("{risk}; {remedy}")).unless(Risk::LargeKeys))
     }
 
     /// `REPLACE` is never used: after a timeout, the receiver could still overwrite a newer value.
@@ -263,14 +250,20 @@ impl Planner {
             let remedy = match self.config.allow_large_keys {
                 _ if !has_timed_out => "check the receiver's proto-max-bulk-len and client-query-buffer-limit",
                 true => "raise the operation's timeout",
-                false => "raise cluster-node-timeout on all nodes, or allow large keys",
+                false => "raise cluster-node-timeout on all nodes",
             };
             self.retries.reset();
             let reason = format!(
                 "{} did not move to {to} ({error}, after {blocked_ms} ms); {remedy}",
                 key.describe()
             );
-            return too_large(&from.address, reason);
+            let failure = too_large(&from.address, reason);
+            let may_wait_longer = has_timed_out && !self.config.allow_large_keys;
+            return if may_wait_longer {
+                failure.unless(Risk::LargeKeys)
+            } else {
+                failure
+            };
         }
         let reason = format!(
             "{} cannot send keys to it ({error}); check that it is not paused, the firewall between them, and its \

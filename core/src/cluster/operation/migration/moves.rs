@@ -5,12 +5,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::cluster::operation::membership::TOO_FEW_PRIMARIES;
 use crate::cluster::operation::obstacle::Obstacle;
 use crate::cluster::operation::output::describe;
 use crate::cluster::operation::planner::Planner;
 use crate::cluster::operation::preflight::Move;
+use crate::cluster::operation::risk::Risk;
 use crate::cluster::operation::survey::Survey;
+use crate::cluster::operation::survey::redundancy::TOO_FEW_PRIMARIES;
 use crate::cluster::operation::survey::status::Status;
 use crate::cluster::operation::{Cause, Goal};
 use crate::cluster::planning::{self, Balance, PlanningError, SlotMove};
@@ -40,9 +41,13 @@ impl Planner {
             }
             Some(refusal) => return Err(refusal),
             None if self.plan.is_none() => {
+                if matches!(self.goal, Goal::RebalanceMemory { .. }) && !self.weigh_slots(survey) {
+                    return Ok(false);
+                }
                 let moves = self.choose(survey)?;
-                self.adopt(survey, moves);
+                self.adopt(survey, moves)?;
             }
+            None if self.count_arrivals(survey) => return Ok(false),
             None => {}
         }
         let moves = self.remaining(survey)?;
@@ -101,12 +106,14 @@ impl Planner {
     fn check_names(&self, survey: &Survey) -> Result<(), Obstacle> {
         match &self.goal {
             Goal::MoveSlots { to, .. } | Goal::Reshard { to, .. } => survey.resolve(to).map(drop),
-            Goal::Rebalance { weights } => weights.iter().try_for_each(|(node, _)| survey.resolve(node).map(drop)),
+            Goal::Rebalance { weights } | Goal::RebalanceMemory { weights } => {
+                weights.iter().try_for_each(|(node, _)| survey.resolve(node).map(drop))
+            }
             _ => Ok(()),
         }
     }
 
-    fn adopt(&mut self, survey: &Survey, mut moves: Vec<SlotMove>) {
+    fn adopt(&mut self, survey: &Survey, mut moves: Vec<SlotMove>) -> Result<(), Obstacle> {
         let mut pairs: Vec<(String, String)> = Vec::new();
         let index_in = |pairs: &[(String, String)], one: &SlotMove| {
             pairs.iter().rposition(|(from, to)| (from, to) == (&one.from, &one.to))
@@ -122,18 +129,23 @@ impl Planner {
         for (group, (from, to)) in groups.zip(pairs) {
             let slots = Vec::from_iter(group.iter().map(|one| one.slot));
             if let (Some(from), Some(to)) = (survey.node(&from), survey.node(&to)) {
+                if survey.has_replica(from) && !survey.has_replica(to) {
+                    let harm = "has no replica, so its new slots could no longer fail over";
+                    self.take_risk(Risk::LessRedundancy, to.address(), harm, "add a replica for it first")?;
+                }
                 self.note_change(format!("move {} from {from} to {to}", describe(&slots)));
             }
             plan.push(Assignment { to, slots });
         }
-        self.note_emptied(survey, &moves);
+        self.check_emptied(survey, &moves)?;
         self.plan = Some(plan);
         self.report.moves.extend(moves);
+        Ok(())
     }
 
-    /// Reports the consequences for the primaries that give away all their slots. `moves` are in the plan's order.
-    fn note_emptied(&mut self, survey: &Survey, moves: &[SlotMove]) {
-        let (mut before, mut after) = (0, 0);
+    /// Checks the consequences for the primaries that give away all their slots. `moves` are in the plan's order.
+    fn check_emptied(&mut self, survey: &Survey, moves: &[SlotMove]) -> Result<(), Obstacle> {
+        let (mut before, mut after, mut emptied) = (0, 0, None);
         for node in survey.primaries() {
             let own = settled_slots(survey, node).len();
             let given = Vec::from_iter(moves.iter().filter(|one| one.from == node.id()));
@@ -143,20 +155,32 @@ impl Planner {
             if given.len() == own
                 && let Some(receiver) = last_receiver
             {
+                emptied = Some(node);
                 if self.leaving.is_none() {
                     self.note_change(format!(
                         "leave {node} without slots; by default, its shard then replicates their last receiver"
                     ));
-                    self.check_future_replica(node, receiver);
+                    self.check_future_replica(node, receiver)?;
                 }
                 for replica in survey.replicas_of(node.id()) {
-                    self.check_future_replica(replica, receiver);
+                    self.check_future_replica(replica, receiver)?;
                 }
             }
         }
-        if after < before.min(3) {
-            self.warn(TOO_FEW_PRIMARIES.into());
+        // Without replicas, it could not fail over before either.
+        if let Some(node) = emptied
+            && after < before.min(3)
+            && survey.voters().any(|node| survey.has_replica(node))
+        {
+            let harm = format!("would be left without slots, and {TOO_FEW_PRIMARIES}");
+            self.take_risk(
+                Risk::LessRedundancy,
+                node.address(),
+                &harm,
+                "give another primary slots first",
+            )?;
         }
+        Ok(())
     }
 
     fn choose(&mut self, survey: &Survey) -> Result<Vec<SlotMove>, Obstacle> {
@@ -175,15 +199,23 @@ impl Planner {
                     count => Ok(planning::reshard(&claims(survey), count, to.id(), &[])?),
                 }
             }
-            Goal::Rebalance { weights } => self.rebalance(survey, &weights.clone()),
-            _ => match self.leaving.as_ref().and_then(|id| survey.node(id)) {
+            Goal::Rebalance { weights } => {
+                let weights = self.weights_by_primary(survey, &weights.clone())?;
+                rebalance(survey, weights)
+            }
+            Goal::RebalanceMemory { weights } => {
+                let weights = self.weights_by_primary(survey, &weights.clone())?;
+                Ok(self.balance_memory(survey, &weights))
+            }
+            Goal::Dissolve { .. } => match self.leaving.as_ref().and_then(|id| survey.node(id)) {
                 Some(node) if !node.slots.is_empty() => evacuate(survey, node),
                 _ => Ok(Vec::new()),
             },
+            _ => Ok(Vec::new()),
         }
     }
 
-    fn rebalance(&mut self, survey: &Survey, named: &[(String, f32)]) -> Result<Vec<SlotMove>, Obstacle> {
+    fn weights_by_primary(&mut self, survey: &Survey, named: &[(String, f32)]) -> Result<Vec<(String, f32)>, Obstacle> {
         if let Some(node) = survey.nodes.iter().find(|node| node.is_meeting) {
             return Err(Obstacle::unsettled(node.address(), "is meeting a new node"));
         }
@@ -203,18 +235,22 @@ impl Planner {
             }
             weights.push((primary.id().into(), *weight));
         }
-        let balance = Balance {
-            weights,
-            use_empty: true,
-            threshold: f32::MIN_POSITIVE,
-        };
-        let moves = planning::rebalance(&claims(survey), &balance)?;
-        // Each run would pass the slots that rounding leaves over to other nodes.
-        let count = survey.primaries().count();
-        let is_large = |id: &str| survey.node(id).is_some_and(|node| node.slots.len() > moves.len());
-        let is_rounding = moves.len() < count && moves.iter().all(|one| is_large(&one.from) && is_large(&one.to));
-        Ok(if is_rounding { Vec::new() } else { moves })
+        Ok(weights)
     }
+}
+
+fn rebalance(survey: &Survey, weights: Vec<(String, f32)>) -> Result<Vec<SlotMove>, Obstacle> {
+    let balance = Balance {
+        weights,
+        use_empty: true,
+        threshold: f32::MIN_POSITIVE,
+    };
+    let moves = planning::rebalance(&claims(survey), &balance)?;
+    // Each run would pass the slots that rounding leaves over to other nodes.
+    let count = survey.primaries().count();
+    let is_large = |id: &str| survey.node(id).is_some_and(|node| node.slots.len() > moves.len());
+    let is_rounding = moves.len() < count && moves.iter().all(|one| is_large(&one.from) && is_large(&one.to));
+    Ok(if is_rounding { Vec::new() } else { moves })
 }
 
 /// Divides a primary's slots among the others in proportion to theirs, which keeps earlier weights.

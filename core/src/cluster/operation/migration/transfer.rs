@@ -5,17 +5,18 @@ use alloc::vec::Vec;
 
 use crate::cluster::OpenWay;
 use crate::cluster::operation::config::BrokenRule;
-use crate::cluster::operation::connections::Pipeline;
 use crate::cluster::operation::obstacle::Obstacle;
 use crate::cluster::operation::planner::Planner;
 use crate::cluster::operation::preflight::Move;
 use crate::cluster::operation::survey::Survey;
 use crate::cluster::operation::survey::status::Status;
-use crate::cluster::operation::task::{Kind, Task};
+use crate::cluster::operation::task::Kind;
 
 /// The limits of a batch that moves key by key. Commands with several keys may fail while their slot is open.
 pub(crate) const MAX_OPEN_SLOTS: usize = 64;
 const MAX_OPEN_KEYS: u64 = 10_000;
+/// The limit of an atomic batch. Each costs the source a fork, and progress shows only between them.
+const MAX_ATOMIC_SLOTS: usize = 2_048;
 
 /// A batch whose source has no keys left, and accepts no new ones.
 #[derive(Clone)]
@@ -40,11 +41,19 @@ impl Planner {
     pub(crate) fn transfer(&mut self, survey: &Survey, Move { from, to, slots }: &Move<'_>) -> Result<(), Obstacle> {
         self.step = format!("moving slots from {from} to {to}");
         self.check_last_migration(from, to, slots)?;
-        self.prepare_receiver(survey, from, to);
+        if !self.clear_marks(survey, from, to)? {
+            return Ok(());
+        }
+        self.prepare_receiver(survey, from, to)?;
         let slots = self.fitting_slots(to, slots);
-        let batch = first_batch(from, slots);
-        match self.dialect(survey, from) {
-            Some(dialect) => self.migrate_atomically(dialect, from, to, slots),
+        let dialect = self.dialect(survey, from);
+        let batch = match dialect {
+            Some(_) => &slots[..slots.len().min(MAX_ATOMIC_SLOTS)],
+            None => first_batch(from, slots),
+        };
+        self.count_departures(survey, from, to, batch);
+        match dialect {
+            Some(dialect) => self.migrate_atomically(dialect, from, to, batch),
             None if self.config.breaks(BrokenRule::TrustCounts) && from.keys() == 0 => {
                 self.set_slots(to, batch, &["IMPORTING", from.id()], Kind::Command);
                 self.claim(from, to, batch);
@@ -59,11 +68,12 @@ impl Planner {
 
     /// Queues the tasks that precede each batch of keys. During a long move, a deployment may load a function or
     /// replace a replica.
-    pub(crate) fn prepare_receiver(&mut self, survey: &Survey, from: &Status, to: &Status) {
-        self.watch_source(from);
+    pub(crate) fn prepare_receiver(&mut self, survey: &Survey, from: &Status, to: &Status) -> Result<(), Obstacle> {
+        self.watch_source(from)?;
         self.watch_evictions(to);
         self.check_receiver(survey, from, to);
         self.copy_functions(from, to);
+        Ok(())
     }
 
     /// Opens slots on both sides, unless they are open there.
@@ -114,30 +124,5 @@ impl Planner {
     fn claim(&mut self, from: &Status, to: &Status, slots: &[u16]) {
         self.take_slots(to, slots);
         self.set_slots(from, slots, &["NODE", to.id()], Kind::Release);
-    }
-
-    /// Makes a node claim slots.
-    ///
-    /// A node announces its slots after each import that it ends. A peer that already knows of the whole batch marks
-    /// the slots that an early announcement lacks as unclaimed. Redis 7.0.13 to 7.2.3 keep that mark when they get such
-    /// a slot, so any late message of its former owner takes it back and deletes its keys. There, only the last slot is
-    /// claimed as an import, and the batch has one announcement.
-    pub(crate) fn take_slots(&mut self, node: &Status, slots: &[u16]) {
-        let own = ["NODE", node.id()];
-        let is_affected = matches!(node.release()[..], [7, 0 | 2]) && node.number("valkey_version") == 0;
-        let (true, [earlier @ .., last]) = (is_affected && slots.len() > 1, slots) else {
-            return self.set_slots(node, slots, &own, Kind::Claim);
-        };
-        // Only the end of an import raises the epoch by itself. `MULTI` would fail on a node at its `maxmemory`.
-        let mut pipeline = Pipeline::of(&["CLUSTER", "BUMPEPOCH"]);
-        for &slot in earlier {
-            pipeline = pipeline
-                .for_slots("SETSLOT", &[slot], &["STABLE"])
-                .for_slots("SETSLOT", &[slot], &own);
-        }
-        let pipeline = pipeline
-            .for_slots("SETSLOT", &[*last], &own)
-            .and(&["CLUSTER", "SAVECONFIG"]);
-        self.tasks.push_back(Task::new(&node.peer, pipeline, Kind::Claim));
     }
 }

@@ -5,10 +5,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::releases::{ELEMENT_LENGTHS, misreads};
 use crate::cluster::Address;
 use crate::cluster::operation::connections::{Peer, Pipeline};
 use crate::cluster::operation::obstacle::{Obstacle, text};
 use crate::cluster::operation::planner::Planner;
+use crate::cluster::operation::risk::Risk;
 use crate::cluster::operation::survey::Survey;
 use crate::cluster::operation::survey::status::Status;
 use crate::cluster::operation::task::{Kind, Task};
@@ -80,16 +82,29 @@ pub(crate) fn may_not_replicate(replica: &Status, primary: &Status) -> bool {
     !Server::new(replica, None).reads(&Server::new(primary, None)) || replica.release() < primary.release()
 }
 
+/// Describes the consequence of [`may_not_replicate`], for a sentence whose subject is the replica.
+pub(crate) fn unreadable_snapshot(replica: &Status, primary: &Status) -> String {
+    let (own, other) = (replica.version(), primary.version());
+    format!("runs {own}, and may not read the snapshot of {other} as a replica of {primary}")
+}
+
 impl Planner {
-    /// Warns of a future replica that may never synchronize.
-    pub(crate) fn check_future_replica(&mut self, replica: &Status, primary: &Status) {
+    /// Fails if a future replica may never synchronize, or may misread its copy, unless that is allowed.
+    pub(crate) fn check_future_replica(&mut self, replica: &Status, primary: &Status) -> Result<(), Obstacle> {
         if may_not_replicate(replica, primary) {
-            let (own, other) = (replica.version(), primary.version());
-            self.warn(format!(
-                "{replica}: runs {own}, and may not read the snapshot of {other} as a replica of {primary}; a failover \
-                 to it would then lose that shard's keys, so upgrade or remove it"
-            ));
+            let harm = unreadable_snapshot(replica, primary);
+            self.take_risk(Risk::LessRedundancy, replica.address(), &harm, "upgrade or remove it")?;
         }
+        self.require_faithful_copy(replica, primary)
+    }
+
+    /// Fails if a replica's copy of a primary may be damaged, unless that is allowed.
+    pub(crate) fn require_faithful_copy(&mut self, replica: &Status, primary: &Status) -> Result<(), Obstacle> {
+        let Some(node) = misreads(replica, primary).filter(|_| primary.keys() > 0) else {
+            return Ok(());
+        };
+        let (harm, remedy) = (ELEMENT_LENGTHS.describe(node), ELEMENT_LENGTHS.remedy(node));
+        self.take_risk(Risk::ServerFaults, node.address(), &harm, &remedy)
     }
 
     /// Queues the tasks that fail if a node of the receiver's shard would refuse the source's keys. They write nothing.

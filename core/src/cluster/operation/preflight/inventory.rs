@@ -1,7 +1,6 @@
 //! Counts the keys of the slots that are to move, and measures them if their size could matter.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
@@ -12,6 +11,7 @@ use crate::cluster::operation::migration::migrate::Key;
 use crate::cluster::operation::obstacle::{Obstacle, is_error_with};
 use crate::cluster::operation::planner::Planner;
 use crate::cluster::operation::repair::stray_keys::numbers;
+use crate::cluster::operation::risk::Risk;
 use crate::cluster::operation::survey::status::Status;
 use crate::cluster::operation::task::{Kind, Task};
 use crate::resp::Value;
@@ -179,7 +179,7 @@ impl Planner {
     pub(crate) fn tallied(&mut self, peer: &Peer, mut tally: Tally, replies: &[Value]) -> Result<Vec<Task>, Obstacle> {
         let (counts, mut listed) = match tally.listed.take() {
             Some((counts, mut listed)) => {
-                self.warn_if_unmeasured(peer, replies);
+                self.require_measured(peer, replies)?;
                 listed.record(replies);
                 (counts, listed)
             }
@@ -195,7 +195,8 @@ impl Planner {
             tally.listed = Some((counts, listed));
             return Ok(Vec::from([Task::new(peer, query, Kind::Tally(tally.into()))]));
         }
-        if !(self.is_atomic && tally.is_for_plan()) {
+        // Before there is a plan, all slots are only weighed.
+        if !(tally.is_for_plan() && (self.is_atomic || self.plan.is_none())) {
             listed
                 .keys
                 .iter()
@@ -209,9 +210,7 @@ impl Planner {
         match tally.purpose {
             Purpose::Plan { .. } => {
                 self.has_progressed = true;
-                for (slot, contents) in tally.slots.into_iter().zip(tally.found) {
-                    self.inventory.slots.insert(slot, contents);
-                }
+                self.inventory.slots.extend(tally.slots.into_iter().zip(tally.found));
             }
             Purpose::Repair { room, .. } => self.repair_tallied(room.as_ref(), &tally.found)?,
         }
@@ -232,14 +231,15 @@ impl Planner {
         Ok(())
     }
 
-    fn warn_if_unmeasured(&mut self, peer: &Peer, replies: &[Value]) {
+    fn require_measured(&mut self, peer: &Peer, replies: &[Value]) -> Result<(), Obstacle> {
         if replies
             .iter()
             .any(|reply| is_error_with(reply, "NOPERM") || is_error_with(reply, "unknown command"))
         {
-            let risk = "so a large key could cause a failover or evictions";
-            self.warn(format!("{}: refuses MEMORY USAGE, {risk}", peer.address));
+            let harm = "refuses MEMORY USAGE, so a large key could cause a failover or evictions";
+            self.take_risk(Risk::LargeKeys, &peer.address, harm, "grant +memory|usage")?;
         }
+        Ok(())
     }
 }
 

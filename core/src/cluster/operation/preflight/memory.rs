@@ -12,6 +12,7 @@ use crate::cluster::operation::connections::{Peer, Pipeline};
 use crate::cluster::operation::migration::migrate::BYTES_PER_MIGRATE;
 use crate::cluster::operation::obstacle::{Obstacle, Wait, text};
 use crate::cluster::operation::planner::Planner;
+use crate::cluster::operation::risk::Risk;
 use crate::cluster::operation::survey::Survey;
 use crate::cluster::operation::survey::status::Status;
 use crate::cluster::operation::task::{Kind, Task};
@@ -144,7 +145,7 @@ impl Planner {
         }
     }
 
-    /// Queues the tasks that warn if keys may take more memory than measured, on a receiver that would then evict.
+    /// Queues the tasks that find out if keys may take more memory than measured, on a receiver that would then evict.
     pub(crate) fn compare_encodings(&mut self, from: &Status, to: &Status) {
         if to.free_memory().is_some() && to.may_evict() {
             self.tasks.push_back(
@@ -156,31 +157,38 @@ impl Planner {
         }
     }
 
-    pub(crate) fn encodings_read(&mut self, peer: &Peer, step: Encodings, replies: &[Value]) -> Vec<Task> {
+    pub(crate) fn encodings_read(
+        &mut self,
+        peer: &Peer,
+        step: Encodings,
+        replies: &[Value],
+    ) -> Result<Vec<Task>, Obstacle> {
         let pairs = replies.iter().flat_map(|reply| reply.items().as_chunks().0);
         let limits = Vec::from_iter(pairs.filter_map(|[name, limit]| Some((text(name), text(limit).parse().ok()?))));
-        match step {
+        Ok(match step {
             Encodings::OfSource { receiver } => Vec::from([Encodings::OfReceiver { source: limits }.query(&receiver)]),
             Encodings::OfReceiver { source } => {
                 let is_lower =
                     |(name, limit): &&(String, u64)| source.iter().any(|other| other.0 == *name && *limit < other.1);
                 if let Some((name, _)) = limits.iter().filter(is_lower).min() {
-                    let risk = "so keys may take more memory there than measured, and cause evictions";
-                    self.warn(format!("{}: has a lower {name} than its source, {risk}", peer.address));
+                    let effect = "so keys may take more memory there than measured, and cause evictions";
+                    let harm = format!("has a lower {name} than its source, {effect}");
+                    self.take_risk(Risk::Eviction, &peer.address, &harm, "raise that limit")?;
                 }
                 Vec::new()
             }
-        }
+        })
     }
 
-    /// Watches a source, whose replies and commands take memory until they are sent. Warns if that may evict keys.
-    pub(crate) fn watch_source(&mut self, from: &Status) {
+    /// Watches a source, whose replies and commands take memory until they are sent. Fails if that may evict keys,
+    /// unless it is allowed.
+    pub(crate) fn watch_source(&mut self, from: &Status) -> Result<(), Obstacle> {
         self.watch_evictions(from);
-        if from.free_memory().is_some_and(|free| free < 2 * BYTES_PER_MIGRATE) && from.can_evict_with(from) {
-            self.warn(format!(
-                "{from}: is nearly full, so it may evict keys for the buffers of the move"
-            ));
+        if from.is_nearly_full() {
+            let harm = "is nearly full, so it may evict keys for the buffers of the move";
+            self.take_risk(Risk::Eviction, from.address(), harm, "raise its maxmemory by 2 MB")?;
         }
+        Ok(())
     }
 
     pub(crate) fn watch_evictions(&mut self, node: &Status) {
@@ -225,10 +233,12 @@ fn eviction_warning(to: &Address) -> String {
 
 fn out_of_memory(room: &Room, needed: u64) -> Obstacle {
     let (to, free) = (&room.receiver.address, room.free);
-    let remedy = match room.can_evict {
-        true => "raise its maxmemory, move fewer slots, or allow eviction",
-        false => "raise its maxmemory, or move fewer slots",
-    };
+    let remedy = "raise its maxmemory or move fewer slots";
     let reason = format!("OOM: its maxmemory leaves {free} bytes, and its new slots need about {needed}; {remedy}");
-    Obstacle::new(to, Cause::Refused(reason)).waiting(Wait::Never)
+    let refusal = Obstacle::new(to, Cause::Refused(reason)).waiting(Wait::Never);
+    if room.can_evict {
+        refusal.unless(Risk::Eviction)
+    } else {
+        refusal
+    }
 }

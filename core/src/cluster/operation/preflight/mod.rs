@@ -4,6 +4,8 @@
 pub(crate) mod formats;
 pub(crate) mod inventory;
 pub(crate) mod memory;
+pub(crate) mod path;
+pub(crate) mod releases;
 pub(crate) mod sizes;
 
 use alloc::format;
@@ -16,6 +18,7 @@ use super::migration::migrate::BYTES_PER_MIGRATE;
 use super::obstacle::{Obstacle, text};
 use super::planner::Planner;
 use super::preflight::memory::Room;
+use super::risk::Risk;
 use super::survey::Survey;
 use super::survey::status::Status;
 use super::task::{Kind, Task};
@@ -50,10 +53,19 @@ impl Planner {
         self.step = "checking that the slots can move".into();
         for one in moves {
             require_replicas(one.to)?;
-            self.watch_source(one.from);
+            self.watch_source(one.from)?;
             self.avoid_atomic_risks(survey, one.from, one.to);
+            self.avoid_atomic_faults(survey, one);
+        }
+        if !self.tasks.is_empty() {
+            return Ok(false);
         }
         self.is_atomic = self.dialect(survey, first.from).is_some();
+        if !self.is_atomic {
+            moves
+                .iter()
+                .try_for_each(|one| self.require_sound_keys(survey, one, false))?;
+        }
         let into = |to: &Status| {
             let link = to.peer.link;
             moves.iter().filter(move |one| one.to.peer.link == link)
@@ -79,6 +91,9 @@ impl Planner {
             return Ok(false);
         }
         moves.iter().for_each(|one| self.check_pair(survey, one));
+        if self.tasks.is_empty() {
+            self.note_path(survey, first.from);
+        }
         Ok(self.tasks.is_empty())
     }
 
@@ -127,8 +142,14 @@ impl Planner {
         self.checked.push(checked);
     }
 
-    /// Warns of a receiver's limits that its largest key may exceed. Only compression decides whether it does.
-    pub(super) fn limits_read(&mut self, to: &Address, largest: u64, has_replicas: bool, replies: &[Value]) {
+    /// Fails if a receiver's largest key may exceed its limits, unless that is allowed. Only compression decides whether it does.
+    pub(super) fn limits_read(
+        &mut self,
+        to: &Address,
+        largest: u64,
+        has_replicas: bool,
+        replies: &[Value],
+    ) -> Result<(), Obstacle> {
         let setting = |index: usize| Some(text(replies.get(index)?.items().last()?));
         let is_exceeded = |limit: Option<&str>| {
             let limit = limit.and_then(|limit| limit.parse::<u64>().ok());
@@ -136,9 +157,8 @@ impl Planner {
         };
         let key = format!("a key of about {} MB", largest.div_ceil(1_000_000));
         if !self.is_atomic && is_exceeded(setting(0).as_deref()) {
-            self.warn(format!(
-                "{to}: may refuse {key}; raise its proto-max-bulk-len and client-query-buffer-limit"
-            ));
+            let remedy = "raise its proto-max-bulk-len and client-query-buffer-limit";
+            self.take_risk(Risk::LargeKeys, to, &format!("may refuse {key}"), remedy)?;
         }
         let classes = setting(1).unwrap_or_default();
         let hard_limit = classes
@@ -146,14 +166,14 @@ impl Planner {
             .skip_while(|word| !matches!(*word, "slave" | "replica"))
             .nth(1);
         if has_replicas && is_exceeded(hard_limit) {
-            self.warn(format!(
-                "{to}: may disconnect its replicas for {key}; raise their client-output-buffer-limit"
-            ));
+            let harm = format!("may disconnect its replicas for {key}");
+            self.take_risk(Risk::LargeKeys, to, &harm, "raise their client-output-buffer-limit")?;
         }
+        Ok(())
     }
 
     /// Queues the checks of a receiver's shard. `PING` fails on a node that cannot save, which an atomic import would
-    /// crash. A node without the sender's database would put that database's keys into another.
+    /// crash (redis/redis#16303). A node without the sender's database would put that database's keys into another.
     pub(super) fn check_receiver(&mut self, survey: &Survey, from: &Status, to: &Status) {
         let last = from.databases().last().map_or(0, |(database, _)| *database);
         let ping = Pipeline::in_database(last).and(&["PING"]);

@@ -14,6 +14,7 @@ use super::migration::transfer::{MAX_OPEN_SLOTS, first_batch};
 use super::obstacle::Obstacle;
 use super::output::describe;
 use super::planner::Planner;
+use super::preflight::Move;
 use super::survey::Survey;
 use super::survey::health::{self, WrongView};
 use super::survey::status::Status;
@@ -49,6 +50,11 @@ struct Repair<'a> {
 }
 
 impl Repair<'_> {
+    fn as_move(&self) -> Move<'_> {
+        let (from, to, slots) = (self.from, self.to, self.slots.clone());
+        Move { from, to, slots }
+    }
+
     fn text(&self) -> String {
         let (from, to, slots) = (self.from, self.to, describe(&self.slots));
         match self.action {
@@ -137,8 +143,8 @@ impl Planner {
             let repair = repairs.remove(next);
             self.repairs.is_gathering = repair.action == Action::Gather;
             match repair.action {
-                _ if !self.is_read_only() => self.start(survey, &repair),
-                Action::Finish | Action::Gather => self.rehearse(survey, &repair),
+                _ if !self.is_read_only() => self.start(survey, &repair)?,
+                Action::Finish | Action::Gather => self.rehearse(survey, &repair)?,
                 Action::Reopen => continue,
                 Action::Assign | Action::Close => {
                     self.plan_repair(repair.text(), &repair.slots);
@@ -157,12 +163,14 @@ impl Planner {
     }
 
     /// Queues a dry run's checks of a repair that moves keys. It enters the plan if they pass.
-    fn rehearse(&mut self, survey: &Survey, repair: &Repair<'_>) {
-        self.watch_source(repair.from);
+    fn rehearse(&mut self, survey: &Survey, repair: &Repair<'_>) -> Result<(), Obstacle> {
+        self.require_sound_keys(survey, &repair.as_move(), true)?;
+        self.watch_source(repair.from)?;
         self.check_receiver(survey, repair.from, repair.to);
         self.compare_functions(repair.from, repair.to);
         self.check_repair(repair.from, repair.to, &repair.slots);
         self.repairs.rehearsal = Some((repair.text(), repair.slots.clone()));
+        Ok(())
     }
 
     fn plan_repair(&mut self, text: String, slots: &[u16]) {
@@ -230,10 +238,11 @@ impl Planner {
     /// Returns whether the keys of a primary that is down may be given up. Fails if a replica still has them. A primary
     /// without slots, or without a majority of others, is not failed over automatically.
     fn may_give_up(&self, survey: &Survey, node: &ClusterNode) -> Result<bool, Obstacle> {
-        let Some(replica) = survey.replicas_of(&node.id).next() else {
+        let Some(replica) = survey.replicas_of(&node.id).find(|replica| !replica.lacks_data()) else {
             return Ok(self.config.force);
         };
-        let advice = format!("its replica {replica} has not replaced it; CLUSTER FAILOVER TAKEOVER forces that");
+        let advice =
+            format!("its replica {replica} has not replaced it; a failover of that replica with force takes over");
         Err(health::primary_down(node, &advice))
     }
 
@@ -265,6 +274,7 @@ impl Planner {
             if since.is_none_or(|since| !is_importing && self.now - since < GOSSIP_MS) {
                 continue;
             }
+            self.marks.abandon();
             if viewer.is_primary() {
                 self.set_slots(viewer, slots, &["NODE", owner.id()], Kind::Claim);
             } else {
@@ -420,13 +430,16 @@ impl Planner {
         Ok(target.filter(|target| target.id() != owner.id()))
     }
 
-    fn start(&mut self, survey: &Survey, repair: &Repair<'_>) {
+    fn start(&mut self, survey: &Survey, repair: &Repair<'_>) -> Result<(), Obstacle> {
         let &Repair {
             action,
             from,
             to,
             ref slots,
         } = repair;
+        if matches!(action, Action::Finish | Action::Gather) {
+            self.require_sound_keys(survey, &repair.as_move(), true)?;
+        }
         self.note_change(repair.text());
         self.census = None;
         match action {
@@ -434,7 +447,10 @@ impl Planner {
             Action::Finish => {
                 // Clients find the moved keys only while both sides have the slot open.
                 self.open(from, to, slots);
-                self.prepare_receiver(survey, from, to);
+                if !self.clear_marks(survey, from, to)? {
+                    return Ok(());
+                }
+                self.prepare_receiver(survey, from, to)?;
                 let batch = first_batch(from, slots);
                 self.check_repair(from, to, batch);
                 self.drain_batch(from, to, batch);
@@ -450,7 +466,7 @@ impl Planner {
             }
             Action::Reopen => self.open(from, to, slots),
             Action::Gather => {
-                self.prepare_receiver(survey, from, to);
+                self.prepare_receiver(survey, from, to)?;
                 for slots in slots.chunks(MAX_OPEN_SLOTS) {
                     // `MIGRATE` is redirected unless the slot is open.
                     self.set_slots(from, slots, &["IMPORTING", to.id()], Kind::Command);
@@ -462,6 +478,7 @@ impl Planner {
             }
             Action::Close => self.set_slots(from, slots, &["STABLE"], Kind::Claim),
         }
+        Ok(())
     }
 
     fn assign(&mut self, survey: &Survey, to: &Status, slots: &[u16]) {

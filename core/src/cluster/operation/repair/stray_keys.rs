@@ -21,6 +21,9 @@ use crate::resp::Value;
 
 /// Up to this size, listing a database's keys is cheaper than a count for each slot.
 const MAX_LISTED_KEYS: u64 = 1_000;
+/// The counts in one pipeline for a node that is nearly full. Their commands and replies fit the buffers that a
+/// connection has anyway.
+const MAX_SMALL_COUNTS: usize = 250;
 
 #[derive(Clone)]
 pub(crate) struct Census {
@@ -125,6 +128,12 @@ impl Planner {
     fn count_strays(&mut self, node: &Status) {
         let mut foreign = SlotSet::from_bytes(&[u8::MAX; SLOTS as usize / 8]);
         node.slots.iter().for_each(|slot| _ = foreign.remove(*slot));
+        let is_frugal = node.is_nearly_full() && self.goal == Goal::Check;
+        if is_frugal && node.dialect == Some(Servers::Redis) {
+            return self.note(format!(
+                "{node} is nearly full, so it was not searched for stray keys, which would evict some"
+            ));
+        }
         for (database, keys) in node.databases().into_iter().filter(|_| !foreign.is_empty()) {
             let method = match node.dialect {
                 Some(Servers::Redis) => {
@@ -137,18 +146,20 @@ impl Planner {
                     imports.for_each(|open| _ = hidden.remove(open.slot));
                     Method::CompareTotal { hidden, id }
                 }
-                _ if keys <= MAX_LISTED_KEYS => Method::List,
+                _ if keys <= MAX_LISTED_KEYS && !is_frugal => Method::List,
                 _ => Method::CountForeign,
             };
-            let foreign = foreign.clone();
-            self.tasks.push_back(
-                Count {
-                    method,
-                    database,
-                    foreign,
-                }
-                .task(&node.peer),
-            );
+            for slots in Vec::from_iter(foreign.iter()).chunks(if is_frugal { MAX_SMALL_COUNTS } else { usize::MAX }) {
+                let (method, foreign) = (method.clone(), slots.iter().copied().collect());
+                self.tasks.push_back(
+                    Count {
+                        method,
+                        database,
+                        foreign,
+                    }
+                    .task(&node.peer),
+                );
+            }
         }
     }
 

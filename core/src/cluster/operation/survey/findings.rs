@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::Survey;
 use super::health::{self, WrongView};
+use super::redundancy::Layout;
 use super::status::Status;
 use crate::cluster::operation::Cause;
 use crate::cluster::operation::output::describe;
@@ -31,6 +32,14 @@ pub struct NodeSummary {
     pub keys: Option<u64>,
     /// Its server and version, such as `Redis 7.0.15`, if it answered.
     pub version: Option<String>,
+    /// The ID of the node that it replicates, if it is a replica that answered.
+    pub follows: Option<String>,
+    /// The bytes of memory that it uses, if it answered.
+    pub memory: Option<u64>,
+    /// Its `maxmemory`, if it has one.
+    pub max_memory: Option<u64>,
+    /// The bytes of its primary's writes that it has yet to apply, if it is a replica with a link to it.
+    pub lag: Option<u64>,
     /// Whether it is running, but has answered with an error, such as a refusal of the login.
     pub has_refused: bool,
 }
@@ -47,6 +56,14 @@ pub enum Remedy {
         node: String,
         /// Whether the removal needs `force`, because it gives up keys.
         force: bool,
+    },
+    /// Wait for the failover, or start the primary again. If neither can happen, run
+    /// [`Goal::Failover`](crate::cluster::operation::Goal::Failover) with `force`.
+    RestartOrTakeOver {
+        /// The primary's ID.
+        primary: String,
+        /// The replica that has the most of its writes.
+        replica: Address,
     },
     /// No operation repairs it. The text says what to do.
     Manual(&'static str),
@@ -75,7 +92,7 @@ impl Planner {
         }
         let mut unserved = survey.unowned();
         for node in survey.absent.iter().filter(|node| node.health == Health::Online) {
-            let slots = listed_slots(survey, &node.id);
+            let slots = survey.listed_slots(&node.id);
             unserved.retain(|slot| slots.binary_search(slot).is_err());
             let text = format!("node {} could not be asked, so this check omits its", node.id);
             self.note_slots(&text, &slots, remedy_for_absent(survey, node));
@@ -96,6 +113,7 @@ impl Planner {
         }
         self.note_slots("no node serves", &unserved, coverage);
         survey.primaries().for_each(|node| self.check_slots(node));
+        self.report_weaknesses(&Layout::of(survey));
         true
     }
 
@@ -137,7 +155,12 @@ impl Planner {
                     "wait for its synchronization; if that fails, see its log, masterauth and \
                      client-output-buffer-limit"
                 });
-                self.note_finding(format!("{node}: is not synchronized with its primary"), remedy);
+                let state = if node.lacks_data() {
+                    ", and has none of its keys, so it cannot take over"
+                } else {
+                    ""
+                };
+                self.note_finding(format!("{node}: is not synchronized with its primary{state}"), remedy);
             }
             if node.number("unexpected_error_replies") > 0 {
                 let remedy = Remedy::Manual(
@@ -184,22 +207,20 @@ fn has_refused(survey: &Survey, node: &ClusterNode) -> bool {
 }
 
 fn absent_owner(survey: &Survey) -> Option<&ClusterNode> {
-    let owners = survey
-        .absent
-        .iter()
-        .filter(|node| !listed_slots(survey, &node.id).is_empty());
-    owners.min_by_key(|node| node.health == Health::Online)
+    survey.absent_voters().min_by_key(|node| node.health == Health::Online)
 }
 
 fn remedy_for_absent(survey: &Survey, node: &ClusterNode) -> Remedy {
     if has_refused(survey, node) {
         return Remedy::Manual("the node is running; correct the login, or remove the cause of its error");
     }
-    let has_slots = !listed_slots(survey, &node.id).is_empty();
-    if has_slots && survey.replicas_of(&node.id).next().is_some() {
-        return Remedy::Manual(
-            "wait for the failover, or start the primary; else run CLUSTER FAILOVER TAKEOVER on its replica",
-        );
+    let has_slots = !survey.listed_slots(&node.id).is_empty();
+    let replicas = survey
+        .replicas_of(&node.id)
+        .filter(|replica| has_slots && !replica.lacks_data());
+    if let Some(replica) = replicas.max_by_key(|replica| replica.number("slave_repl_offset")) {
+        let (primary, replica) = (node.id.clone(), replica.address().clone());
+        return Remedy::RestartOrTakeOver { primary, replica };
     }
     // A removal waits for all slots to be served.
     if !has_slots && absent_owner(survey).is_some() {
@@ -211,13 +232,6 @@ fn remedy_for_absent(survey: &Survey, node: &ClusterNode) -> Remedy {
     }
 }
 
-/// Returns the slots that no answering node claims, and that one of them lists for the node `id`.
-fn listed_slots(survey: &Survey, id: &str) -> Vec<u16> {
-    let mut slots = survey.unowned();
-    slots.retain(|slot| survey.listed_owner(*slot).is_some_and(|node| node.id == id));
-    slots
-}
-
 fn summaries(survey: &Survey) -> Vec<NodeSummary> {
     let present = survey.nodes.iter().map(|node| NodeSummary {
         id: node.id().into(),
@@ -227,6 +241,13 @@ fn summaries(survey: &Survey) -> Vec<NodeSummary> {
         slots: node.slots.clone(),
         keys: Some(node.keys()),
         version: Some(node.version()),
+        follows: node.follows.clone(),
+        memory: Some(node.number("used_memory")),
+        max_memory: Some(node.number("maxmemory")).filter(|limit| *limit > 0),
+        lag: match node.primary().and_then(|id| survey.node(id)) {
+            Some(primary) if node.is_linked() => Some(node.lag_behind(primary)),
+            _ => None,
+        },
         has_refused: false,
     });
     let absent = survey.absent.iter().map(|node| NodeSummary {
@@ -238,9 +259,13 @@ fn summaries(survey: &Survey) -> Vec<NodeSummary> {
             .iter()
             .find_map(|viewer| viewer.primary_of(&node.id))
             .map(String::from),
-        slots: listed_slots(survey, &node.id),
+        slots: survey.listed_slots(&node.id),
         keys: None,
         version: None,
+        follows: None,
+        memory: None,
+        max_memory: None,
+        lag: None,
         has_refused: has_refused(survey, node),
     });
     present.chain(absent).collect()

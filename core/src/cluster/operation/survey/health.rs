@@ -133,5 +133,6 @@ pub(crate) fn primary_down(node: &ClusterNode, consequence: &str) -> Obstacle {
         node: node.address.clone(),
         cause: Cause::PrimaryDown(format!("primary {} is down, and {consequence}", node.id)),
         wait: Wait::UntilTimeout,
+        risk: None,
     }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod findings;
 pub(crate) mod health;
+pub(crate) mod redundancy;
 pub(crate) mod status;
 
 use alloc::collections::BTreeMap;
@@ -9,11 +10,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Cause;
 use super::connections::{Connections, Peer, Replies};
 use super::migration::dialect::Servers;
 use super::obstacle::{Obstacle, Wait};
 use super::survey::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
+use super::{Cause, Goal};
 use crate::cluster::{Address, ClusterNode, SLOTS};
 use crate::hash::StateHasher;
 
@@ -31,14 +32,16 @@ pub(super) struct Surveyor {
     answers: BTreeMap<Address, Status>,
     failures: BTreeMap<Address, Obstacle>,
     timeout_ms: u64,
+    is_brief: bool,
     pub(super) started: u64,
 }
 
 impl Surveyor {
-    pub(super) fn new(seeds: Vec<Address>, named: Vec<Address>, timeout_ms: u64) -> Self {
+    pub(super) fn new(seeds: Vec<Address>, goal: &Goal, timeout_ms: u64) -> Self {
         Self {
             seeds,
-            named,
+            named: goal.addresses(),
+            is_brief: *goal == Goal::Check,
             timeout_ms: timeout_ms.min(MAX_TIMEOUT_MS),
             ..Self::default()
         }
@@ -79,7 +82,7 @@ impl Surveyor {
         }
         for (&address, hostname) in missing.iter() {
             let peer = connections.connect(address.clone(), hostname.cloned());
-            let query = Status::query(self.dialects.get(address).copied().flatten());
+            let query = Status::query(self.dialects.get(address).copied().flatten(), self.is_brief);
             connections.send(&peer, query, self.timeout_ms, now);
         }
         missing.is_empty().then(|| self.finish(&members, absent))
@@ -180,10 +183,40 @@ impl Survey {
         self.absent.iter().find(|node| node.id == id)
     }
 
-    pub(super) fn replicas_of<'a>(&'a self, id: &'a str) -> impl Iterator<Item = &'a Status> {
+    pub(super) fn replicas_of<'a>(&'a self, id: &'a str) -> impl Iterator<Item = &'a Status> + Clone {
         self.nodes
             .iter()
             .filter(move |node| !node.is_primary() && node.primary() == Some(id))
+    }
+
+    /// Returns a primary and its replicas.
+    pub(super) fn shard<'a>(&'a self, primary: &'a Status) -> impl Iterator<Item = &'a Status> + Clone {
+        [primary].into_iter().chain(self.replicas_of(primary.id()))
+    }
+
+    /// Returns whether a primary has a replica, also one that has not answered.
+    pub(super) fn has_replica(&self, primary: &Status) -> bool {
+        let is_own = |node: &ClusterNode| primary.primary_of(&node.id) == Some(primary.id());
+        self.replicas_of(primary.id()).next().is_some() || self.absent.iter().any(is_own)
+    }
+
+    /// Returns the primaries that have slots, and so a vote.
+    pub(super) fn voters(&self) -> impl Iterator<Item = &Status> + Clone {
+        self.primaries().filter(|node| !node.slots.is_empty())
+    }
+
+    /// Returns the members that have not answered, and that are listed with slots.
+    pub(super) fn absent_voters(&self) -> impl Iterator<Item = &ClusterNode> {
+        self.absent
+            .iter()
+            .filter(|node| !self.listed_slots(&node.id).is_empty())
+    }
+
+    /// Returns the slots that no answering node claims, and that one of them lists for the node `id`.
+    pub(super) fn listed_slots(&self, id: &str) -> Vec<u16> {
+        let mut slots = self.unowned();
+        slots.retain(|slot| self.listed_owner(*slot).is_some_and(|node| node.id == id));
+        slots
     }
 
     /// Returns the node that claims a slot itself.
@@ -270,6 +303,16 @@ impl Survey {
         });
         let unknown = || Obstacle::from(Cause::UnknownNode(name.into())).waiting(Wait::Briefly);
         found.map(|node| &*node.id).ok_or_else(unknown)
+    }
+
+    /// Returns the member that a goal names, which must have answered.
+    pub(super) fn answering(&self, name: &str) -> Result<&Status, Obstacle> {
+        let id = self.resolve(name)?;
+        self.node(id)
+            .ok_or_else(|| match self.absent_node(id).and_then(|node| node.address.as_ref()) {
+                Some(address) => self.failure_at(address),
+                None => Cause::Unreachable(format!("node {id} has no address")).into(),
+            })
     }
 
     /// Fails unless the seeds lead to exactly one cluster.

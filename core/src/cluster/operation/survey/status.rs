@@ -8,6 +8,7 @@ use core::fmt;
 use crate::cluster::operation::Cause;
 use crate::cluster::operation::connections::{Peer, Pipeline};
 use crate::cluster::operation::migration::dialect::{FINAL_STATES, Servers, field};
+use crate::cluster::operation::migration::migrate::BYTES_PER_MIGRATE;
 use crate::cluster::operation::obstacle::{Obstacle, require_success, text};
 use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SlotMap, SlotRange};
 use crate::resp::Value;
@@ -34,8 +35,16 @@ pub(crate) struct Status {
     pub(crate) dialect: Option<Servers>,
     /// Its atomic migrations, latest first, if it may be asked for them.
     pub(crate) migrations: Option<Vec<Migration>>,
+    /// The ID of the node that it replicates, which may be a replica too.
+    pub(crate) follows: Option<String>,
+    /// Whether it has `cluster-replica-no-failover`.
+    pub(crate) never_takes_over: bool,
+    /// Whether it is a Valkey with `aof-use-rdb-preamble no`.
+    pub(crate) has_plain_aof: bool,
     /// The replies to `CLUSTER INFO` and `INFO`.
     info: String,
+    /// The reply to `INFO commandstats`.
+    statistics: String,
 }
 
 #[derive(Clone)]
@@ -50,15 +59,24 @@ pub(crate) struct Migration {
 
 impl Status {
     /// Returns the survey's commands. Migrations come first, so that the map shows the result of a finished one.
-    pub(crate) fn query(dialect: Option<Servers>) -> Pipeline {
-        let migrations = match dialect {
+    ///
+    /// A brief survey omits what only changes need. The first call of each command takes a full cache's memory.
+    pub(crate) fn query(dialect: Option<Servers>, is_brief: bool) -> Pipeline {
+        let mut query = match dialect {
             Some(Servers::Redis) => Pipeline::of(&["CLUSTER", "MIGRATION", "STATUS", "ALL"]),
             Some(Servers::Valkey) => Pipeline::of(&["CLUSTER", "GETSLOTMIGRATIONS"]),
             None => Pipeline::default(),
         };
-        migrations
-            .and(&["CLIENT", "INFO"])
-            .and(&["CONFIG", "GET", "cluster-node-timeout"])
+        if !is_brief {
+            if dialect == Some(Servers::Valkey) {
+                query = query.and(&["CONFIG", "GET", "aof-use-rdb-preamble"]);
+            }
+            query = query
+                .and(&["CLIENT", "INFO"])
+                .and(&["CONFIG", "GET", "cluster-node-timeout"])
+                .and(&["INFO", "commandstats"]);
+        }
+        query
             .and(&["INFO"])
             .and(&["CLUSTER", "INFO"])
             .and(&["CLUSTER", "NODES"])
@@ -66,8 +84,12 @@ impl Status {
 
     pub(crate) fn parse(peer: Peer, replies: &[Value]) -> Result<Self, Obstacle> {
         let invalid = |reason: String| Obstacle::new(&peer.address, Cause::Refused(reason));
-        let [migrations @ .., client, timeout, info, cluster_info, nodes] = replies else {
+        let [first @ .., info, cluster_info, nodes] = replies else {
             return Err(invalid("too few replies".into()));
+        };
+        let (migrations, client, timeout, statistics) = match first {
+            [migrations @ .., client, timeout, statistics] => (migrations, client, timeout, statistics),
+            _ => (first, &Value::Null, &Value::Null, &Value::Null),
         };
         require_success(&peer.address, &replies[replies.len() - 3..])?;
         let nodes = text(nodes);
@@ -83,6 +105,10 @@ impl Status {
         let local = local
             .split(' ')
             .find_map(|word| Address::parse(word.strip_prefix("laddr=")?));
+        let preamble = migrations.get(1).and_then(|setting| setting.items().last());
+        let own_line = nodes.lines().find(|line| line.starts_with(&me.id)).unwrap_or_default();
+        let mut own_words = own_line.split(' ').skip(2);
+        let (flags, followed) = (own_words.next().unwrap_or_default(), own_words.next());
         let migrations = migrations.first().filter(|reply| !reply.is_error());
         let mut status = Self {
             slots: ranges
@@ -95,6 +121,10 @@ impl Status {
             local_ip: local.map(|address| address.host),
             dialect: None,
             migrations: migrations.map(|reply| reply.items().iter().map(Migration::parse).collect()),
+            follows: followed.filter(|id| *id != "-").map(String::from),
+            never_takes_over: flags.contains("nofailover"),
+            has_plain_aof: preamble.is_some_and(|value| text(value) == "no"),
+            statistics: text(statistics),
             info: [text(cluster_info), text(info)].join("\n"),
             peer,
             map,
@@ -170,6 +200,36 @@ impl Status {
         digits.and_then(|digits| digits.parse().ok()).unwrap_or(0)
     }
 
+    /// Returns each command that it has run, with the number of its calls.
+    pub(crate) fn calls(&self) -> impl Iterator<Item = (&str, u64)> {
+        self.statistics.lines().filter_map(|line| {
+            let (name, rest) = line.strip_prefix("cmdstat_")?.split_once(":calls=")?;
+            Some((name, rest.split(',').next()?.parse().ok()?))
+        })
+    }
+
+    /// Returns whether it is a replica that is receiving its primary's writes.
+    pub(crate) fn is_linked(&self) -> bool {
+        self.info("master_link_status") == "up"
+    }
+
+    /// Returns whether it is a replica that has never had a link, and has no keys from a file either.
+    pub(crate) fn lacks_data(&self) -> bool {
+        self.info("master_link_status") == "down" && self.keys() == 0 && self.number("slave_repl_offset") <= 1
+    }
+
+    /// Returns the bytes of its primary's stream that a replica has yet to apply.
+    pub(crate) fn lag_behind(&self, primary: &Self) -> u64 {
+        primary
+            .number("master_repl_offset")
+            .saturating_sub(self.number("slave_repl_offset"))
+    }
+
+    pub(crate) fn has_expiries(&self) -> bool {
+        let has_some = |line: &str| line.contains(",expires=") && !line.contains(",expires=0,");
+        self.info.lines().any(has_some)
+    }
+
     pub(crate) fn databases(&self) -> Vec<(u32, u64)> {
         databases(&self.info)
     }
@@ -200,9 +260,13 @@ impl Status {
 
     /// Returns whether its policy finds keys to evict, among its own and those of `source`.
     pub(crate) fn can_evict_with(&self, source: &Self) -> bool {
-        let has_expiries = |line: &str| line.contains(",expires=") && !line.contains(",expires=0,");
-        let mut lines = self.info.lines().chain(source.info.lines());
-        self.may_evict() && (self.info("maxmemory_policy").starts_with("allkeys") || lines.any(has_expiries))
+        let has_expiries = self.has_expiries() || source.has_expiries();
+        self.may_evict() && (self.info("maxmemory_policy").starts_with("allkeys") || has_expiries)
+    }
+
+    /// Returns whether the buffers of a large command or reply could make it evict keys.
+    pub(crate) fn is_nearly_full(&self) -> bool {
+        self.free_memory().is_some_and(|free| free < 2 * BYTES_PER_MIGRATE) && self.can_evict_with(self)
     }
 
     pub(crate) fn refuses_writes_for_memory(&self) -> bool {
