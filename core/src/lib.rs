@@ -87,6 +87,8 @@ mod random;
 pub mod replication;
 #[cfg(feature = "resp")]
 pub mod resp;
+#[cfg(any(feature = "cluster", feature = "sentinel"))]
+mod restart;
 #[cfg(feature = "revision")]
 pub mod revision;
 #[cfg(feature = "serde")]

@@ -29,7 +29,12 @@ fn restart_master(world: &mut World, after_ms: i64, fields: &str) {
     world.run_for(after_ms);
     world.restart(MASTER);
     world.redis.get_mut(&MASTER).unwrap().syncs = false;
-    report(world, MASTER, &format!("master_replid:b {fields}"));
+    let uptime = if fields.contains("uptime") {
+        ""
+    } else {
+        "uptime_in_seconds:0"
+    };
+    report(world, MASTER, &format!("master_replid:b {fields} {uptime}"));
 }
 
 #[test]
@@ -44,6 +49,7 @@ fn only_a_replica_that_has_the_data_is_promoted() {
         ("formerly the master of other data", -1, 5_000, "x", false),
         ("emptied for a snapshot that has not arrived", 2, 1, "a", false),
         ("restarted from its own snapshot", -1, 900, "a", true),
+        ("restarted from its append-only file", -1, 1, "x db0:keys=5", true),
         ("disconnected", 2, 900, "a", true),
     ] {
         for profile in [Profile::Strict, Profile::Compat] {
@@ -117,6 +123,33 @@ fn a_replica_that_has_copied_the_empty_master_is_passed_over() {
     restart_master(&mut world, 10, "");
     world.run_for(60_000);
     assert_eq!(world.master_of(0), REPLICA + 1);
+}
+
+#[test]
+fn a_former_master_with_old_keys_does_not_replace_a_restarted_one() {
+    let mut world = watching(1, Profile::Strict);
+    report(&mut world, REPLICA, &format!("master_replid:x {KEYS}"));
+    let replica = world.redis.get_mut(&REPLICA).unwrap();
+    (replica.link_down_seconds, replica.offset) = (Some(-1), 9_000);
+    world.run_for(12_000);
+    restart_master(
+        &mut world,
+        500,
+        &format!("master_replid2:a second_repl_offset:1001 {KEYS}"),
+    );
+    world.run_for(60_000);
+    assert_eq!((world.master_of(0), world.redis[&MASTER].master), (MASTER, None));
+}
+
+#[test]
+fn sentinels_that_start_with_an_empty_master_keep_the_replicas_data() {
+    let mut world = World::new(1, 0, 2);
+    report(&mut world, REPLICA, &format!("master_replid:a {KEYS}"));
+    restart_master(&mut world, 10, "");
+    world.redis.get_mut(&REPLICA).unwrap().link_down_seconds = Some(2);
+    (0..3).for_each(|seat| _ = world.add_sentinel(seat_config(seat, 2), &[]));
+    world.run_for(500);
+    assert_eq!(world.redis[&MASTER].master, Some(REPLICA));
 }
 
 #[test]

@@ -184,6 +184,10 @@ impl Printer {
                 ),
                 command(&["failover", &replica.to_string(), "--force"]),
             ),
+            Remedy::FailOver { replica, force } => {
+                let words = ["failover", &replica.to_string(), "--yes", "--force"];
+                ("at once, run".into(), command(&words[..3 + usize::from(*force)]))
+            }
             Remedy::Manual(advice) => ((*advice).into(), None),
             _ => return None,
         })

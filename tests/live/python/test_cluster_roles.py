@@ -97,6 +97,22 @@ def test_a_replica_without_the_data_is_reported_and_never_takes_over(group):
     assert "has never had the keys" in str(failure(seed.address, Failover(replica.id), force=True))
 
 
+@pytest.mark.parametrize("is_fix", [False, True])
+def test_a_primary_that_restarts_empty_is_replaced_by_the_replica_that_has_its_keys(tmp_path, is_fix):
+    with cluster(tmp_path, 15_000) as group:
+        seed, primary, replica, ledger = group.owner(12_000), group.owner(0), group.replica(0), Ledger(group, [0])
+        ledger.write(10)
+        synchronize(primary, replica)
+        primary.kill()
+        primary.command += ["--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "10"]
+        primary.start()
+        for goal in (RemoveNode(replica.id), RemoveNode(primary.id), Replicate(replica.id, seed.id), Rebalance()):
+            assert "has restarted without keys" in str(failure(seed.address, goal))
+        command = re.search("at once, run quorate cluster (.*)", quorate("check", seed.address, code=1).stdout)[1]
+        quorate(*(["fix", seed.address, "--yes"] if is_fix else shlex.split(command)))
+        assert (follows(primary), primary.tell("DBSIZE"), ledger.missing()) == (replica.port, 10, [])
+
+
 def test_removing_a_primary_hands_its_shard_over(six):
     seed, primary, replica = six.owner(12_000), six.owner(0), six.replica(0)
     with checked_writer(f"redis-cluster://{seed.address}"):

@@ -141,6 +141,15 @@ impl Planner {
             return self.create(survey, replicas);
         }
         survey.require_cluster(&self.config.seeds)?;
+        match self.goal {
+            Goal::Check | Goal::Failover { .. } => {}
+            Goal::Fix => {
+                if !self.rescue_all(survey)? {
+                    return Ok(false);
+                }
+            }
+            _ => health::require(health::data(survey))?,
+        }
         self.attach_emptied(survey)?;
         let is_done = match self.goal.clone() {
             Goal::Check => self.check(survey),
@@ -155,7 +164,8 @@ impl Planner {
             }
             _ => self.move_slots(survey)?,
         };
-        if is_done {
+        // The plan of a failover would list the outage that it ends.
+        if is_done && !(self.config.dry_run && matches!(self.goal, Goal::Failover { .. })) {
             self.note_outages(survey);
         }
         Ok(is_done)

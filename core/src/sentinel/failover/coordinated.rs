@@ -12,7 +12,7 @@ use crate::sentinel::monitoring::instance::Flags;
 impl Sentinel {
     /// Returns whether an instance's last INFO showed support for `FAILOVER`, which Redis has since 6.2.
     pub(crate) fn supports_handover(&self, index: usize) -> bool {
-        self.instances[index].with_info(|info| info.failover_state.is_some())
+        Info::parse(&self.instances[index].info_text()).failover_state.is_some()
     }
 
     pub(crate) fn note_failover_state(&mut self, index: usize, info: &Info<'_>) {

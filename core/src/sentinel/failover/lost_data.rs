@@ -7,21 +7,27 @@
 use alloc::string::ToString;
 
 use super::coordinated::AFTER_ROLE_CHANGE;
+use crate::restart;
 use crate::sentinel::configuration::settings::Profile;
 use crate::sentinel::machine::{Millis, Sentinel};
 use crate::sentinel::monitoring::info::Info;
-use crate::sentinel::monitoring::instance::{Flags, Role};
+use crate::sentinel::monitoring::instance::{Flags, InstanceKind, Role};
+
+/// The uptime by which a master lists its replicas again. A new sentinel knows no others.
+const RECONNECT_SECONDS: i64 = 3;
 
 impl Sentinel {
-    /// Starts to check a master that has a new run ID. One that has served for long has writes of its own to lose.
-    pub(crate) fn suspect_data_loss(&mut self, master: usize, info: &Info<'_>, now: Millis) {
-        let limit = self.instances[master]
-            .down_after
-            .saturating_add(self.config.timing.info);
-        let is_recent = info.is_loading || info.uptime_seconds.saturating_mul(1_000) <= limit;
-        if self.config.profile == Profile::Strict && is_recent {
-            self.instances[master].mark_rebooted(Flags::UNCHECKED, now);
-            self.schedule_replicas(self.instances[master].group);
+    /// Starts to check a master that has a new run ID, or that this sentinel sees for the first time. One that has served
+    /// for long has writes of its own to lose.
+    pub(crate) fn suspect_data_loss(&mut self, index: usize, info: &Info<'_>, now: Millis) {
+        let instance = &self.instances[index];
+        let has_restarted = !instance.run_id.is_empty() && info.run_id.is_some_and(|run_id| run_id != instance.run_id);
+        let is_new = instance.kind == InstanceKind::Master && (has_restarted || instance.info.is_none());
+        let limit = instance.down_after.saturating_add(self.config.timing.info) / 1_000;
+        let is_recent = info.is_loading || info.uptime_seconds.is_some_and(|seconds| seconds <= limit);
+        if self.config.profile == Profile::Strict && is_new && is_recent {
+            self.instances[index].mark_rebooted(Flags::UNCHECKED, now);
+            self.schedule_replicas(self.instances[index].group);
         }
     }
 
@@ -41,7 +47,7 @@ impl Sentinel {
         }
         let replicas = self.groups[master.group].replicas.iter().copied();
         let mut replicas = replicas.filter(|replica| !self.instances[*replica].is(Flags::S_DOWN));
-        let ahead = replicas.clone().filter(|replica| self.has_lost_writes(*replica, info));
+        let ahead = replicas.clone().filter(|replica| self.has_lost_writes(*replica));
         match ahead.max_by_key(|replica| self.instances[*replica].replica.offset) {
             Some(replica) if is_master => {
                 self.instances[index].set(Flags::LOST_DATA);
@@ -52,6 +58,7 @@ impl Sentinel {
                 self.instances[index].clear(Flags::UNCHECKED);
             }
             None if replicas.any(|replica| self.awaits_comparison(replica)) => {}
+            None if info.uptime_seconds < Some(RECONNECT_SECONDS) => {}
             None => self.instances[index].clear(Flags::UNCHECKED | Flags::LOST_DATA),
         }
     }
@@ -64,20 +71,33 @@ impl Sentinel {
     }
 
     /// Returns whether a replica has writes that its restarted master lacks.
-    pub(crate) fn has_lost_writes(&self, index: usize, restarted: &Info<'_>) -> bool {
-        let instance = &self.instances[index];
-        let (state, master) = (&instance.replica, &self.instances[self.groups[instance.group].master]);
-        let host = state.master_host.as_deref();
-        let follows =
-            state.master_port == master.address.port && host.is_some_and(|host| self.same_host(&master.address, host));
-        // An append-only file has no replication ID, and is about as recent as a replica.
-        let may_have_lost = !(restarted.has_aof && restarted.has_keys);
-        let is_ahead = instance.with_info(|info| {
-            let (former, end) = restarted.former_history;
-            let is_covered = info.history == restarted.history || (info.history == former && state.offset < end);
-            info.role == Some(Role::Replica) && info.has_keys && !is_covered
-        });
-        follows && may_have_lost && is_ahead && has_history(state.offset)
+    fn has_lost_writes(&self, index: usize) -> bool {
+        let state = &self.instances[index].replica;
+        let master = &self.instances[self.groups[self.instances[index].group].master].address;
+        let is_same_host = state
+            .master_host
+            .as_deref()
+            .is_some_and(|host| self.same_host(master, host));
+        is_same_host
+            && state.master_port == master.port
+            && self.compare(index, |own, master| own.has_lost_writes(master))
+    }
+
+    /// Returns whether promoting a replica would lose the data that its group has.
+    pub(super) fn lacks_data(&self, index: usize) -> bool {
+        match self.instances[self.groups[self.instances[index].group].master].is(Flags::LOST_DATA) {
+            true => !self.has_lost_writes(index),
+            false => !self.compare(index, |own, master| own.has_copy(master)),
+        }
+    }
+
+    /// Applies a rule to the last INFO of a replica, and to that of its master.
+    fn compare(&self, index: usize, rule: impl Fn(restart::Info<'_>, restart::Info<'_>) -> bool) -> bool {
+        let replica = &self.instances[index];
+        let master = &self.instances[self.groups[replica.group].master];
+        let (own, other) = (replica.info_text(), master.info_text());
+        let info = |text, at| restart::Info { text, at };
+        rule(info(&own, replica.info_refresh), info(&other, master.info_refresh))
     }
 
     /// A replica that is waiting for its snapshot would still get it, so those are disconnected too.
@@ -87,9 +107,4 @@ impl Sentinel {
         let demotion: [&[&str]; 2] = [&["SLAVEOF", &host, &port], &["CLIENT", "KILL", "TYPE", "slave"]];
         self.send_transaction(master, &[&demotion[..], &AFTER_ROLE_CHANGE].concat());
     }
-}
-
-/// A replica without a master's data reports the offset 0 or 1. Hellos alone take any other beyond that.
-pub(super) fn has_history(offset: u64) -> bool {
-    offset > 1
 }

@@ -2,7 +2,6 @@
 
 use core::cmp::Ordering;
 
-use super::lost_data::has_history;
 use crate::sentinel::configuration::settings::Profile;
 use crate::sentinel::machine::{Millis, NEVER, Sentinel};
 use crate::sentinel::monitoring::instance::{Flags, Instance};
@@ -81,19 +80,6 @@ impl Sentinel {
         let limit = known.saturating_add(state.config.down_after.saturating_mul(10));
         let elapsed = replica.replica.link_down_time;
         (elapsed > limit).then_some(ReplicaRefusal::LinkDownTooLong { elapsed, limit })
-    }
-
-    fn lacks_data(&self, index: usize) -> bool {
-        let replica = &self.instances[index];
-        let master = &self.instances[self.groups[replica.group].master];
-        if master.is(Flags::LOST_DATA) {
-            return !master.with_info(|restarted| self.has_lost_writes(index, restarted));
-        }
-        // One that has restarted from its snapshot has never had a link either.
-        let has_same_history =
-            || replica.with_info(|own| own.history.is_some() && master.with_info(|other| own.history == other.history));
-        let state = &replica.replica;
-        !state.link_up && (!has_history(state.offset) || (state.link_down_time < 0 && !has_same_history()))
     }
 
     /// Returns whether this sentinel has started too late in an outage to judge any replica. Its attempt would only

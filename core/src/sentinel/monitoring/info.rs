@@ -21,14 +21,8 @@ pub(crate) struct Info<'a> {
     pub(crate) announced: Option<bool>,
     /// `master_failover_state`, present on servers that support `FAILOVER`.
     pub(crate) failover_state: Option<&'a str>,
-    /// `master_replid`, the ID of the history that its data belongs to.
-    pub(crate) history: Option<&'a str>,
-    /// `master_replid2`, and the first offset that it lacks of that history.
-    pub(crate) former_history: (Option<&'a str>, u64),
-    pub(crate) uptime_seconds: i64,
+    pub(crate) uptime_seconds: Option<i64>,
     pub(crate) is_loading: bool,
-    pub(crate) has_aof: bool,
-    pub(crate) has_keys: bool,
 }
 
 impl<'a> Info<'a> {
@@ -48,13 +42,8 @@ impl<'a> Info<'a> {
             "run_id" => self.run_id = value.get(..40).or(self.run_id),
             "master_link_down_since_seconds" => self.link_down_seconds = leading_int(value),
             "master_failover_state" => self.failover_state = Some(value),
-            "master_replid" => self.history = Some(value),
-            "master_replid2" => self.former_history.0 = Some(value),
-            "second_repl_offset" => self.former_history.1 = leading_u64(value),
-            "uptime_in_seconds" => self.uptime_seconds = leading_int(value),
+            "uptime_in_seconds" => self.uptime_seconds = Some(leading_int(value)),
             "loading" => self.is_loading = leading_int(value) != 0,
-            "aof_enabled" => self.has_aof = leading_int(value) != 0,
-            _ if field.starts_with("db") && value.starts_with("keys=") => self.has_keys = true,
             "role" if value.starts_with("master") => self.role = Some(Role::Master),
             "role" if value.starts_with("slave") => self.role = Some(Role::Replica),
             _ if field

@@ -13,9 +13,10 @@ use crate::sentinel::reports::events::EventKind;
 impl Sentinel {
     /// Processes an INFO reply (`sentinelRefreshInstanceInfo`).
     pub(crate) fn refresh_info(&mut self, index: usize, text: &[u8], now: Millis) {
+        let decoded = String::from_utf8_lossy(text);
+        let info = Info::parse(&decoded);
+        self.suspect_data_loss(index, &info, now);
         self.instances[index].record_info(text, now);
-        let text = String::from_utf8_lossy(text);
-        let info = Info::parse(&text);
         self.note_run_id(index, &info, now);
         if self.instances[index].kind == InstanceKind::Master {
             self.note_replicas(index, &info, now);
@@ -47,9 +48,6 @@ impl Sentinel {
         if rebooted {
             let description = self.describe(index);
             self.event(EventKind::Reboot, Some(index), description);
-        }
-        if rebooted && self.instances[index].kind == InstanceKind::Master {
-            self.suspect_data_loss(index, info, now);
         }
         let instance = &mut self.instances[index];
         let period = self.groups[instance.group].config.master_reboot_down_after;

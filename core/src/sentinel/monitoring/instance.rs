@@ -1,6 +1,6 @@
 //! Instances: what this sentinel knows about each master, replica and other sentinel.
 
-use alloc::borrow::ToOwned;
+use alloc::borrow::{Cow, ToOwned};
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use core::ops::{BitOr, BitOrAssign};
@@ -387,11 +387,9 @@ impl Instance {
         self.is(Flags::MASTER_DOWN) && !self.is(Flags::STALE_REPORT)
     }
 
-    /// Passes the last INFO reply to `read`. Without one, all its fields are missing.
-    pub(crate) fn with_info<T>(&self, read: impl FnOnce(&Info<'_>) -> T) -> T {
-        read(&Info::parse(&String::from_utf8_lossy(
-            self.info.as_deref().unwrap_or_default(),
-        )))
+    /// Returns the last INFO reply, which is empty if there has been none.
+    pub(crate) fn info_text(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(self.info.as_deref().unwrap_or_default())
     }
 
     pub(crate) fn is(&self, flags: Flags) -> bool {

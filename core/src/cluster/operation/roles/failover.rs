@@ -57,8 +57,18 @@ impl Planner {
 
     /// Returns whether a node is a primary, and all others know that.
     pub(super) fn promote(&mut self, survey: &Survey, node: &Status) -> Result<bool, Obstacle> {
-        health::require(health::members(survey))?;
+        // A rescue cannot wait until all nodes have heard from the restarted primary.
+        let loss = survey
+            .losses()
+            .find(|(primary, _)| Some(primary.id()) == node.primary());
+        if loss.is_none() {
+            health::require(health::members(survey))?;
+        }
         if node.is_primary() {
+            if core::mem::take(&mut self.roles.is_rescue) && node.keys() == 0 {
+                let reason = "has copied its empty primary before it could take over".into();
+                return Err(Obstacle::new(node.address(), Cause::KeysMissing(reason)).waiting(Wait::Never));
+            }
             health::require(health::views(survey).iter().map(WrongView::obstacle).collect())?;
             self.mend_chains(survey, node)?;
             self.await_replicas(survey, node)?;
@@ -70,6 +80,7 @@ impl Planner {
         }
         let id = node.primary().unwrap_or_default();
         let mode = match (survey.node(id), survey.absent_node(id)) {
+            _ if let Some((primary, holder)) = loss => Some(self.prepare_rescue(node, primary, holder)?),
             (Some(primary), _) if self.prepare_handover(survey, node, primary)? => None,
             (Some(_), _) => return Ok(false),
             (None, Some(primary)) => Some(self.prepare_takeover(survey, node, primary)?),
@@ -136,6 +147,40 @@ impl Planner {
             ..=MAX_LAG => Ok(true),
             _ => Err(Obstacle::unsettled(node.address(), format!("is far behind {primary}"))),
         }
+    }
+
+    /// Returns the option of `CLUSTER FAILOVER` that replaces a primary which has lost its keys.
+    fn prepare_rescue(&mut self, node: &Status, primary: &Status, holder: &Status) -> Result<&'static str, Obstacle> {
+        if !node.has_lost_writes(primary) {
+            return Err(Obstacle::invalid(primary.address(), health::lost_keys(holder)));
+        }
+        if primary.keys() > 0 {
+            let harm =
+                format!("has restarted without keys that {node} still has, whose takeover loses its writes since");
+            self.take_risk(Risk::Force, primary.address(), &harm, "let it overwrite those keys")?;
+        }
+        self.note_change(format!(
+            "let {node} take over from {primary}, which has restarted without its keys"
+        ));
+        self.roles.is_rescue = true;
+        Ok("FORCE")
+    }
+
+    /// Returns whether every primary that has restarted without its keys is replaced.
+    pub(crate) fn rescue_all(&mut self, survey: &Survey) -> Result<bool, Obstacle> {
+        if self.roles.is_rescue && !self.finish_change(survey)? {
+            return Ok(false);
+        }
+        for (_, replica) in survey.losses() {
+            self.roles.attempts = 0;
+            self.roles.change = Some(Change::Promote {
+                replica: replica.id().into(),
+            });
+            if !self.finish_change(survey)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Returns the option of `CLUSTER FAILOVER` that replaces a primary which is down.

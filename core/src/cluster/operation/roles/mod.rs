@@ -13,6 +13,8 @@ pub(super) struct Roles {
     /// The number of attempts at the current failover, and the time until which the last one may succeed.
     attempts: u32,
     attempt_ends: u64,
+    /// Whether it replaces a primary that has restarted without its keys.
+    is_rescue: bool,
     /// The change that is under way. It is finished before the next is chosen.
     change: Option<Change>,
     /// The replicas that were emptied, each with its new primary. No survey shows that any more.

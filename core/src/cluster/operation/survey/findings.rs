@@ -65,6 +65,13 @@ pub enum Remedy {
         /// The replica that has the most of its writes.
         replica: Address,
     },
+    /// Run [`Goal::Failover`](crate::cluster::operation::Goal::Failover) at once.
+    FailOver {
+        /// The replica that is to take over.
+        replica: Address,
+        /// Whether that needs `force`, because it gives up writes.
+        force: bool,
+    },
     /// No operation repairs it. The text says what to do.
     Manual(&'static str),
 }
@@ -79,6 +86,13 @@ impl Planner {
             return false;
         }
         self.nodes = summaries(survey);
+        for (primary, replica) in survey.losses() {
+            let remedy = Remedy::FailOver {
+                replica: replica.address().clone(),
+                force: primary.keys() > 0,
+            };
+            self.note_finding(format!("{primary}: {}", health::lost_keys(replica)), remedy);
+        }
         for violation in health::members(survey) {
             let silent = survey.absent.iter().find(|node| node.address == violation.node);
             let remedy = match silent {
@@ -147,8 +161,9 @@ impl Planner {
             self.note_finding(text, remedy_for_absent(survey, node));
         }
         for node in survey.nodes.iter().filter(|node| !node.is_primary()) {
-            if node.info("master_link_status") == "down" {
-                let primary = node.primary().and_then(|id| survey.node(id));
+            let primary = node.primary().and_then(|id| survey.node(id));
+            if node.info("master_link_status") == "down" && primary.is_none_or(|primary| !node.has_lost_writes(primary))
+            {
                 let remedy = Remedy::Manual(if primary.is_some_and(|primary| may_not_replicate(node, primary)) {
                     "upgrade or remove it, since its version may not read its primary's snapshot"
                 } else {

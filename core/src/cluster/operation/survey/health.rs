@@ -64,6 +64,19 @@ fn conflict(survey: &Survey, node: &Status) -> Option<String> {
     Some(format!("has the same config epoch as {twin}"))
 }
 
+/// No primary has restarted without keys that a replica still has. Waiting would only let it overwrite them.
+pub(crate) fn data(survey: &Survey) -> Vec<Obstacle> {
+    let describe = |(primary, replica): (&Status, &Status)| {
+        let reason = format!("{}; fail over to that replica at once", lost_keys(replica));
+        Obstacle::new(primary.address(), Cause::Unsafe(reason)).waiting(Wait::Never)
+    };
+    survey.losses().map(describe).collect()
+}
+
+pub(crate) fn lost_keys(replica: &Status) -> String {
+    format!("has restarted without keys that its replica {replica} still has, and is about to overwrite them")
+}
+
 /// Every primary accepts commands. A new or restarted one does not for two seconds.
 pub(crate) fn serving(survey: &Survey) -> Vec<Obstacle> {
     let down = survey.primaries().filter(|node| node.info("cluster_state") != "ok");

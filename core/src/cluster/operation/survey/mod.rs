@@ -200,6 +200,19 @@ impl Survey {
         self.replicas_of(primary.id()).next().is_some() || self.absent.iter().any(is_own)
     }
 
+    /// Returns each primary that has restarted without its keys, with the replica that has the most of them.
+    pub(super) fn losses(&self) -> impl Iterator<Item = (&Status, &Status)> {
+        self.voters().filter_map(|primary| {
+            let holders = self
+                .replicas_of(primary.id())
+                .filter(|replica| replica.has_lost_writes(primary));
+            Some((
+                primary,
+                holders.max_by_key(|replica| replica.number("slave_repl_offset"))?,
+            ))
+        })
+    }
+
     /// Returns the primaries that have slots, and so a vote.
     pub(super) fn voters(&self) -> impl Iterator<Item = &Status> + Clone {
         self.primaries().filter(|node| !node.slots.is_empty())

@@ -12,6 +12,7 @@ use crate::cluster::operation::migration::migrate::BYTES_PER_MIGRATE;
 use crate::cluster::operation::obstacle::{Obstacle, require_success, text};
 use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SlotMap, SlotRange};
 use crate::resp::Value;
+use crate::restart;
 
 /// The default of `cluster-node-timeout`, for servers that forbid `CONFIG`.
 pub(crate) const DEFAULT_NODE_TIMEOUT_MS: u64 = 15_000;
@@ -213,9 +214,18 @@ impl Status {
         self.info("master_link_status") == "up"
     }
 
-    /// Returns whether it is a replica that has never had a link, and has no keys from a file either.
+    /// Returns whether it is a replica that has neither a link, nor keys, nor a primary's history.
     pub(crate) fn lacks_data(&self) -> bool {
         self.info("master_link_status") == "down" && self.keys() == 0 && self.number("slave_repl_offset") <= 1
+    }
+
+    /// Returns whether it is a replica with writes that its primary has lost in a restart.
+    pub(crate) fn has_lost_writes(&self, primary: &Self) -> bool {
+        let [own, other] = [self, primary].map(|node| restart::Info {
+            text: &node.info,
+            at: 0,
+        });
+        !self.is_linked() && own.has_lost_writes(other)
     }
 
     /// Returns the bytes of its primary's stream that a replica has yet to apply.
