@@ -13,11 +13,12 @@ pub(crate) fn bulk(text: &str) -> String {
 fn info(release: &str) -> String {
     let (server, version) = release.split_once(' ').unwrap();
     let numbers = Vec::from_iter(version.split('.').map(|number| number.parse::<u32>().unwrap()));
-    match server {
+    let lines = match server {
         "Valkey" => format!("redis_version:7.2.4\nvalkey_version:{version}"),
         _ if numbers < vec![8, 4] => format!("redis_version:{version}"),
         _ => format!("redis_version:{version}\ncluster_slot_migration_active_tasks:0"),
-    }
+    };
+    lines + "\ntotal_commands_processed:1"
 }
 
 /// Plans a move between two releases. `state` has further lines of both nodes' `INFO`, and may name a stream's key.

@@ -186,9 +186,9 @@ fn only_the_worst_disk_loses_an_unsynced_write_long_after_it_was_made() {
     }
 }
 
-/// As in Redis, `CLUSTER SETSLOT NODE` is not synced on a node that has the greatest epoch already.
+/// Redis does not sync `CLUSTER SETSLOT NODE` on a node that has the greatest epoch already.
 #[test]
-fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
+fn a_node_keeps_a_new_slot_through_a_power_loss() {
     let found = script(
         "cluster
         torn-writes off
@@ -202,9 +202,21 @@ fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
         run 1s
         crash 3
         restart 3
-        expect owner 3 5061 == 1
-        expect owner 1 5061 == 3
-        until state 3 == ok within 5s
+        expect owner 3 5061 == 3
+        expect owner 1 5061 == 3",
+    );
+    assert_eq!(found, BTreeSet::new());
+}
+
+#[test]
+fn a_slot_that_only_its_old_owner_gives_away_redirects_clients_in_a_circle() {
+    let found = script(
+        "cluster
+        max-redirects 8
+        until converged == yes within 20s
+        run 2s
+        command 1 cluster setslot 5061 node @3
+        run 3s
         ask c1 bar=1
         until violations != none within 2s",
     );

@@ -140,7 +140,7 @@ fn storms_change_only_on_purpose() {
     let hashes = Kind::ALL.map(|kind| (1..=24).fold(0, |all, seed| all ^ Storm::new(kind, seed).run().unwrap().hash));
     assert_eq!(
         format!("{hashes:016x?}"),
-        "[8c7131e8d1a4d3a5, baee86b7ccf38ffc, 99341c430b199336, 38582b2a934a836f]"
+        "[8c7131e8d1a4d3a5, cd13ea5288e3ec55, 1dbb2be6c79f9ae3, 38582b2a934a836f]"
     );
 }
 

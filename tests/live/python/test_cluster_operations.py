@@ -116,9 +116,9 @@ def test_a_new_run_finishes_after_a_crash_before_any_pipeline(group, atomic):
                 raise Crash
 
         with contextlib.suppress(Crash):
-            drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic), **FAST)
+            drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic), allow_server_faults=bool(atomic))
             break
-        drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic), **FAST)
+        drive(seed, MoveSlots([slot], target.id), before_send, atomic=bool(atomic), allow_server_faults=bool(atomic))
         assert target.tell("EXISTS", *ledger.keys) == len(ledger.keys)
     assert (slot > 10, run(seed, Check()).problems) == (True, [])
     assert bool(re.search("restore-asking:calls=[1-9]", target.tell("INFO", "commandstats"))) != bool(atomic)

@@ -193,7 +193,7 @@ impl Planner {
                 }
             }
             Some(node) if !node.is_primary() && self.report.changes.is_empty() => {
-                self.check_leaving_replica(survey, node)?
+                self.check_leaving_replica(survey, node)?;
             }
             _ => {}
         }

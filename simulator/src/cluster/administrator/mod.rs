@@ -61,6 +61,8 @@ impl Administrator {
         let mut settings = Config::new((1..=config.members()).map(address).collect());
         // A script chooses its own layout, and leaves the roles to the nodes.
         settings.allow_less_redundancy = true;
+        // The simulated nodes report a release whose faults they lack.
+        settings.allow_server_faults = true;
         Self {
             config: settings,
             orders: VecDeque::new(),

@@ -104,6 +104,11 @@ impl Comparisons {
 impl Planner {
     /// Queues the first count of a batch. No key of it may have left its source.
     pub(crate) fn count_departures(&mut self, survey: &Survey, from: &Status, to: &Status, slots: &[u16]) {
+        if from.calls().next().is_none() {
+            return self.note(format!(
+                "{from} has no statistics of its commands, so its slots were not compared"
+            ));
+        }
         let removals = survey.shard(from).chain(survey.shard(to));
         self.comparisons.moving = Some(Batch {
             sides: [from.id().into(), to.id().into()],

@@ -42,7 +42,7 @@ impl Planner {
     pub(crate) fn clear_marks(&mut self, survey: &Survey, from: &Status, to: &Status) -> Result<bool, Obstacle> {
         let links = [from.peer.link, to.peer.link];
         self.marks.cleared.extend(self.marks.waiting.take());
-        if !UNCLAIMED_MARKS.is_in(to) || self.marks.cleared.contains(&links) {
+        if !UNCLAIMED_MARKS.is_in(to) || self.config.allow_server_faults || self.marks.cleared.contains(&links) {
             return Ok(true);
         }
         // `DELSLOTS` would end an import. Only another tool opens all of a source's slots.
@@ -58,8 +58,9 @@ impl Planner {
         if !to.slots.is_empty() {
             forget = forget.and(&["CLIENT", "PAUSE", &PAUSE_MS.to_string()]);
         }
+        // A meeting makes the source send its claim at its next tick. The first serves if this run crashes.
+        self.meet(survey, from, to)?;
         self.tasks.push_back(Task::new(&to.peer, forget, Kind::Forget));
-        // A meeting makes the source send its claim at its next tick.
         self.meet(survey, from, to)?;
         self.marks.waiting = Some(links);
         Ok(false)

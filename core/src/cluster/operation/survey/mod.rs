@@ -11,9 +11,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::connections::{Connections, Peer, Replies};
-use super::migration::dialect::Servers;
 use super::obstacle::{Obstacle, Wait};
-use super::survey::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
+use super::survey::status::{Abilities, DEFAULT_NODE_TIMEOUT_MS, Status};
 use super::{Cause, Goal};
 use crate::cluster::{Address, ClusterNode, SLOTS};
 use crate::hash::StateHasher;
@@ -28,7 +27,7 @@ pub(super) struct Surveyor {
     named: Vec<Address>,
     /// The members that last answered. They lead to the cluster while the seeds are down.
     known: Vec<(Address, ClusterNode)>,
-    dialects: BTreeMap<Address, Option<Servers>>,
+    abilities: BTreeMap<Address, Abilities>,
     answers: BTreeMap<Address, Status>,
     failures: BTreeMap<Address, Obstacle>,
     timeout_ms: u64,
@@ -54,10 +53,12 @@ impl Surveyor {
 
     pub(super) fn record(&mut self, peer: Peer, replies: Replies) {
         let address = peer.address.clone();
-        match replies.and_then(|replies| Status::parse(peer, &replies)) {
-            // A node that was not asked for its migrations is asked again.
+        let asked = self.abilities.get(&address).copied().unwrap_or_default();
+        match replies.and_then(|replies| Status::parse(peer, asked, &replies)) {
+            // A node that was not asked for all that it has is asked again.
             Ok(status)
-                if self.dialects.insert(address.clone(), status.dialect).is_none() && status.dialect.is_some() => {}
+                if self.abilities.insert(address.clone(), status.abilities()).is_none()
+                    && status.abilities().extend_query(self.is_brief) => {}
             Ok(status) => _ = self.answers.insert(address, status),
             Err(obstacle) => _ = self.failures.insert(address, obstacle),
         }
@@ -82,7 +83,7 @@ impl Surveyor {
         }
         for (&address, hostname) in missing.iter() {
             let peer = connections.connect(address.clone(), hostname.cloned());
-            let query = Status::query(self.dialects.get(address).copied().flatten(), self.is_brief);
+            let query = Status::query(self.abilities.get(address).copied().unwrap_or_default(), self.is_brief);
             connections.send(&peer, query, self.timeout_ms, now);
         }
         missing.is_empty().then(|| self.finish(&members, absent))

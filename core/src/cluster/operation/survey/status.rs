@@ -58,24 +58,39 @@ pub(crate) struct Migration {
     pub(crate) error: String,
 }
 
+/// What a node can be asked, beyond the commands of every server.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Abilities {
+    dialect: Option<Servers>,
+    has_statistics: bool,
+}
+
+impl Abilities {
+    pub(crate) fn extend_query(self, is_brief: bool) -> bool {
+        self.dialect.is_some() || (self.has_statistics && !is_brief)
+    }
+}
+
 impl Status {
     /// Returns the survey's commands. Migrations come first, so that the map shows the result of a finished one.
     ///
     /// A brief survey omits what only changes need. The first call of each command takes a full cache's memory.
-    pub(crate) fn query(dialect: Option<Servers>, is_brief: bool) -> Pipeline {
-        let mut query = match dialect {
+    pub(crate) fn query(abilities: Abilities, is_brief: bool) -> Pipeline {
+        let mut query = match abilities.dialect {
             Some(Servers::Redis) => Pipeline::of(&["CLUSTER", "MIGRATION", "STATUS", "ALL"]),
             Some(Servers::Valkey) => Pipeline::of(&["CLUSTER", "GETSLOTMIGRATIONS"]),
             None => Pipeline::default(),
         };
         if !is_brief {
-            if dialect == Some(Servers::Valkey) {
+            if abilities.dialect == Some(Servers::Valkey) {
                 query = query.and(&["CONFIG", "GET", "aof-use-rdb-preamble"]);
+            }
+            if abilities.has_statistics {
+                query = query.and(&["INFO", "commandstats"]);
             }
             query = query
                 .and(&["CLIENT", "INFO"])
-                .and(&["CONFIG", "GET", "cluster-node-timeout"])
-                .and(&["INFO", "commandstats"]);
+                .and(&["CONFIG", "GET", "cluster-node-timeout"]);
         }
         query
             .and(&["INFO"])
@@ -83,13 +98,15 @@ impl Status {
             .and(&["CLUSTER", "NODES"])
     }
 
-    pub(crate) fn parse(peer: Peer, replies: &[Value]) -> Result<Self, Obstacle> {
+    /// `asked` are the abilities of the query.
+    pub(crate) fn parse(peer: Peer, asked: Abilities, replies: &[Value]) -> Result<Self, Obstacle> {
         let invalid = |reason: String| Obstacle::new(&peer.address, Cause::Refused(reason));
         let [first @ .., info, cluster_info, nodes] = replies else {
             return Err(invalid("too few replies".into()));
         };
-        let (migrations, client, timeout, statistics) = match first {
-            [migrations @ .., client, timeout, statistics] => (migrations, client, timeout, statistics),
+        let (migrations, statistics, client, timeout) = match first {
+            [rest @ .., statistics, client, timeout] if asked.has_statistics => (rest, statistics, client, timeout),
+            [rest @ .., client, timeout] => (rest, &Value::Null, client, timeout),
             _ => (first, &Value::Null, &Value::Null, &Value::Null),
         };
         require_success(&peer.address, &replies[replies.len() - 3..])?;
@@ -138,6 +155,13 @@ impl Status {
             _ => Some(Servers::Redis),
         };
         Ok(status)
+    }
+
+    pub(crate) fn abilities(&self) -> Abilities {
+        Abilities {
+            dialect: self.dialect,
+            has_statistics: !self.info("total_commands_processed").is_empty(),
+        }
     }
 
     pub(crate) fn id(&self) -> &str {
