@@ -5,16 +5,17 @@ use quorate_simulator::{ClusterAction, Kind, Order, Storm, World};
 
 #[test]
 fn storms_find_each_way_of_losing_keys() {
-    let missed = BrokenRule::ALL.iter().filter(|rule| {
+    // The next test has that one.
+    let rules = BrokenRule::ALL.iter().filter(|rule| **rule != BrokenRule::ForgetTarget);
+    let missed = rules.filter(|rule| {
         let expected = match rule {
-            BrokenRule::ForgetTarget => Some("closes slot"),
             BrokenRule::DropDuplicates => Some("deleted from slot"),
             // The cluster does not converge.
             BrokenRule::IgnoreStrays => None,
             _ => Some("gives slot"),
         };
         // The seeds that have found these come first, to save time.
-        let found = [173, 1_585, 3_009, 3_153, 6_313]
+        let found = [173, 201, 3_009, 6_313]
             .into_iter()
             .chain((25..8_000).step_by(4))
             .find(|seed| {
@@ -29,6 +30,19 @@ fn storms_find_each_way_of_losing_keys() {
         found.is_none_or(|seed| !Storm::new(Kind::Cluster, seed).run().unwrap().is_ok())
     });
     assert_eq!(Vec::from_iter(missed.map(|rule| rule.name())), [""; 0]);
+}
+
+/// Storms rarely stop a target without a replica between its first key and its claim.
+#[test]
+fn a_slot_stays_open_while_its_target_is_down() {
+    for (order, is_broken) in [("break-administrator forget-target", true), ("", false)] {
+        let script = format!(
+            "cluster\nspares 1\nclients 2\nkeys 1\nthink 5ms\ncommand 7 cluster meet 10.0.0.1 6379\nrun 5s\n{order}
+            move-slot 12706 7\nuntil keys 7 12706 != 0 within 2s\npause 7\nrun 30s"
+        );
+        let report = World::from_script(&script).unwrap().run();
+        assert_eq!(report.to_string().contains("closes slot"), is_broken, "{report}");
+    }
 }
 
 #[test]
