@@ -31,7 +31,7 @@ static void statuses(void) {
         CHECK(known < 256);
         names[known++] = name;
     }
-    CHECK_INT(known, 13 + 21 + 7 + 10 + 42 + 21 + 16 + 14 + 17 + 52 + 3);
+    CHECK_INT(known, 13 + 21 + 7 + 10 + 44 + 21 + 16 + 14 + 17 + 52 + 3);
     CHECK_TEXT(quorate_status_str(QUORATE_OK), "ok");
     CHECK_TEXT(quorate_status_str(QUORATE_NEED_MORE), "need_more");
     CHECK_TEXT(quorate_status_str(QUORATE_ERR_STALE), "stale");

@@ -152,9 +152,9 @@ def test_the_old_master_comes_back_as_a_replica() -> None:
     [
         ([{}, {}], 2),  # equal in all: the smaller run id
         ([{"offset": 10}, {"offset": 11}], 3),
-        ([{"priority": 50, "offset": 1}, {"offset": 1_000_000}], 2),  # priority goes before offset
-        ([{"priority": 0}, {"offset": 1}], 3),
-        ([{"link_up": False, "link_down_since": 600}, {"offset": 1}], 3),  # without its master for too long
+        ([{"priority": 50, "offset": 100}, {"offset": 1_000_000}], 2),  # priority goes before offset
+        ([{"priority": 0}, {"offset": 100}], 3),
+        ([{"link_up": False, "link_down_since": 600}, {"offset": 100}], 3),  # without its master for too long
     ],
 )
 def test_best_eligible_replica_is_promoted(settings: list[dict[str, int]], chosen: int) -> None:

@@ -449,7 +449,7 @@ impl World {
                     let seconds = (self.now - *since.get_or_insert(self.now)) / 1_000;
                     let _ = write!(text, "master_link_down_since_seconds:{seconds}\r\n");
                 }
-                text.push_str("slave_repl_offset:1\r\nslave_priority:100\r\n");
+                text.push_str("slave_repl_offset:100\r\nslave_priority:100\r\n");
             }
         }
         text.as_str().into()
