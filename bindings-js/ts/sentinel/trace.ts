@@ -9,7 +9,7 @@ interface Silence {
 }
 
 /** {@core sentinel::DownReason} */
-export type DownReason = "lost_data" | Kind<"silent" | "reports_replica" | "rebooted", Silence>;
+export type DownReason = Kind<"silent" | "reports_replica" | "rebooted", Silence>;
 
 /** {@core sentinel::ReplicaRefusal} */
 export type ReplicaRefusal =

@@ -667,6 +667,8 @@ mod tests {
         master.down_after = 3_000;
         master.failover_timeout = 10_000;
         let mut real = CoreConfig::new(&simulated.id, simulated.seed);
+        // The simulator imitates Redis.
+        real.profile = quorate::sentinel::Profile::Compat;
         real.ip = host(4);
         real.masters = Vec::from([master]);
         assert_eq!(simulated, real);

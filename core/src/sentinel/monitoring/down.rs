@@ -52,7 +52,8 @@ impl Sentinel {
         }
         if instance.role_reported == Role::Replica {
             if instance.is(Flags::LOST_DATA) {
-                return Some(DownReason::LostData);
+                let elapsed = now.saturating_sub(instance.reboot_since);
+                return Some(DownReason::Rebooted { elapsed, limit: 0 });
             }
             let elapsed = now.saturating_sub(instance.role_reported_time);
             // Allow two more INFO periods, so that one late reply does no harm.

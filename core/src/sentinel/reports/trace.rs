@@ -87,10 +87,8 @@ pub enum DownReason {
     Silent { elapsed: Millis, limit: Millis },
     /// The master has reported the replica role for longer than the limit.
     ReportsReplica { elapsed: Millis, limit: Millis },
-    /// The master restarted, and has been unable to serve for longer than the limit.
+    /// The master restarted, and has been unable to serve for longer than the limit. That is 0 if it has lost data.
     Rebooted { elapsed: Millis, limit: Millis },
-    /// In the `strict` profile, the master has restarted without data that a replica has.
-    LostData,
 }
 
 /// The reason why a replica is not eligible for promotion (`sentinelSelectSlave`). Times are in milliseconds.
